@@ -31,12 +31,14 @@ JsonValue legacy_resources(std::int64_t cpu, std::int64_t cores, std::int64_t me
 }
 
 JsonValue networks_of(const google::protobuf::RepeatedPtrField<schema::NetworkResource>& networks) {
-    JsonValue::Array list;
-    for (const auto& network : networks) list.push_back(schema::to_json_value(network));
-    return list.empty() ? JsonValue{} : JsonValue{std::move(list)};
+    return null_if_empty(json_list(networks));
 }
 
 }  // namespace
+
+JsonValue null_if_empty(JsonValue::Array list) {
+    return list.empty() ? JsonValue{} : JsonValue{std::move(list)};
+}
 
 std::string id_text(const std::string& raw) {
     const auto id = Uuid::from_raw(raw);
@@ -130,10 +132,6 @@ JsonValue whole_node(const schema::Node& node) {
                                static_cast<std::int64_t>(reserved.memory().memory_mb()),
                                static_cast<std::int64_t>(reserved.disk().disk_mb()), JsonValue{}));
     return whole;
-}
-
-JsonValue whole_evaluation(const schema::Evaluation& evaluation) {
-    return schema::to_json_value(evaluation);
 }
 
 JsonValue job_written(const schema::Response& response) {

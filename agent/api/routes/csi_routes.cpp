@@ -5,7 +5,7 @@
 #include "agent/api/json/shapes.hpp"
 #include "agent/api/json/stubs.hpp"
 #include "agent/api/routes/routes.hpp"
-#include "agent/api/routes/volume_lists.hpp"
+#include "agent/api/routes/volume_routes.hpp"
 #include "engine/base/text.hpp"
 #include "engine/jobspec/csi_volume.hpp"
 #include "engine/schema/json.hpp"
@@ -91,14 +91,7 @@ private:
     }
 
     void on_response(Exchange& exchange, const schema::Response& response) {
-        if (response.has_failure()) {
-            // Nomad answers every refused change of a volume with 500.
-            const Error error = schema::error_in(response);
-            const bool is_refusal = error.code == Errc::invalid_argument ||
-                                    error.code == Errc::conflict ||
-                                    (error.code == Errc::not_found && !exchange.is_delete());
-            return is_refusal ? exchange.fail(500, error.message) : exchange.fail(response);
-        }
+        if (response.has_failure()) return refuse_volume_change(exchange, response);
         const schema::CsiOperation& operation = response.csi().operation();
         if (!operation.has_result()) return await(exchange, operation);
         if (!operation.result().error().empty())
@@ -256,8 +249,7 @@ void remove_csi_volume(const ExchangePtr& exchange, const std::string& id) {
 }
 
 void answer_csi_list(Exchange& exchange, const schema::Response& response) {
-    JsonValue::Array list;
-    for (const auto& one : response.csi().volumes()) list.push_back(schema::to_json_value(one));
+    auto list = json_list(response.csi().volumes());
     for (const auto& one : response.csi().plugins()) list.push_back(schema::to_json_value(one));
     for (JsonValue& stub : list) {
         for (const char* name :
@@ -267,22 +259,14 @@ void answer_csi_list(Exchange& exchange, const schema::Response& response) {
     exchange.answer(std::move(list), &response);
 }
 
-void show_csi_volume(const ExchangePtr& exchange, const std::string& id) {
-    auto request = exchange->envelope();
-    request->mutable_query()->set_csi_volume(id);
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer(csi_volume_json(response.csi().volumes(0), response), &response);
-    });
+void answer_csi_volume(Exchange& one, const schema::Response& response) {
+    one.answer(csi_volume_json(response.csi().volumes(0), response), &response);
 }
 
-void show_csi_plugin(const ExchangePtr& exchange, const std::string& id) {
-    auto request = exchange->envelope();
-    request->mutable_query()->set_csi_plugin(id);
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        JsonValue json = schema::to_json_value(response.csi().plugins(0));
-        json.set("Allocations", csi_allocation_stubs(response));
-        one.answer(json, &response);
-    });
+void answer_csi_plugin(Exchange& one, const schema::Response& response) {
+    JsonValue json = schema::to_json_value(response.csi().plugins(0));
+    json.set("Allocations", csi_allocation_stubs(response));
+    one.answer(json, &response);
 }
 
 }  // namespace
@@ -308,7 +292,8 @@ Routes csi_routes() {
     return {
         {on_write, "/v1/volumes", run_csi_body<CsiRequest::REGISTER>, "csi-write-volume", free_form,
          volumes},
-        {on_get, "/v1/volume/csi/{id}", show_csi_volume, "csi-read-volume",
+        {on_get, "/v1/volume/csi/{id}",
+         read_one<&schema::Query::mutable_csi_volume, answer_csi_volume>, "csi-read-volume",
          object_of<schema::CsiVolume>("Topologies ReadAllocs WriteAllocs Allocations")},
         {on_write, "/v1/volume/csi/{id}", run_csi_body<CsiRequest::REGISTER>, "csi-write-volume",
          free_form, volumes},
@@ -326,7 +311,8 @@ Routes csi_routes() {
         {on_write, "/v1/volumes/snapshot", run_csi_body<CsiRequest::CREATE_SNAPSHOT>,
          "csi-write-volume", snapshots, small_body(snapshots)},
         {on_delete, "/v1/volumes/snapshot", delete_csi_snapshot, "csi-write-volume", no_content},
-        {on_get, "/v1/plugin/csi/{id}/*", show_csi_plugin, "plugin:read",
+        {on_get, "/v1/plugin/csi/{id}/*",
+         read_one<&schema::Query::mutable_csi_plugin, answer_csi_plugin>, "plugin:read",
          object_of<schema::CsiPlugin>("Allocations")},
     };
 }

@@ -1,7 +1,7 @@
 // The service catalogue: /v1/services, /v1/service/:name, and the services of a job or an
 // allocation.
-#include <charconv>
-
+#include "agent/api/http/number_in.hpp"
+#include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/schema/json.hpp"
@@ -21,10 +21,9 @@ struct InstanceChoice {
 std::optional<InstanceChoice> read_choice(const std::string& text) {
     const std::size_t bar = text.find('|');
     if (bar == std::string::npos || bar + 1 == text.size()) return std::nullopt;
-    InstanceChoice choice{0, text.substr(bar + 1)};
-    const auto [stop, error] = std::from_chars(text.data(), text.data() + bar, choice.count);
-    if (error != std::errc{} || stop != text.data() + bar) return std::nullopt;
-    return choice;
+    const auto count = number_in<std::size_t>(text.substr(0, bar));
+    if (!count) return std::nullopt;
+    return InstanceChoice{*count, text.substr(bar + 1)};
 }
 
 void query_instances(const ExchangePtr& exchange, std::shared_ptr<schema::Request> request,
@@ -60,15 +59,8 @@ void delete_instance(const ExchangePtr& exchange, const std::string& name, const
     exchange->ask(std::move(request), answer_without_body);
 }
 
-void list_services(const ExchangePtr& exchange) {
-    auto request = exchange->envelope();
-    request->mutable_query()->mutable_list_services();
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        JsonValue::Array list;
-        for (const auto& space : response.service_names().namespaces())
-            list.push_back(schema::to_json_value(space));
-        one.answer(std::move(list), &response);
-    });
+void answer_services(Exchange& one, const schema::Response& response) {
+    one.answer(json_list(response.service_names().namespaces()), &response);
 }
 
 void list_job_services(const ExchangePtr& exchange, const std::string& id) {
@@ -90,7 +82,8 @@ void list_allocation_services(const ExchangePtr& exchange, const std::string& al
 Routes service_routes() {
     const Content instances = array_of<schema::ServiceRegistration>();
     return {
-        {on_get, "/v1/services", list_services, "read-job", array_of<schema::NamespaceServices>()},
+        {on_get, "/v1/services", read_all<&schema::Query::mutable_list_services, answer_services>,
+         "read-job", array_of<schema::NamespaceServices>()},
         {on_get, "/v1/service/{name}", show_service, "read-job", instances},
         {on_delete, "/v1/service/{name}/{id}", delete_instance, "delete-service-registration",
          no_content},

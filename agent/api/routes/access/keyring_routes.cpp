@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "engine/base/quoted.hpp"
 
@@ -22,17 +23,11 @@ JsonValue root_key_metadata(const schema::RootKey& key) {
                              {"PublishTime", key.publish_time()}};
 }
 
-void list_root_keyring(const ExchangePtr& exchange) {
-    auto request = exchange->envelope();
-    request->mutable_query()->mutable_list_root_keys();
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        std::vector<schema::RootKey> keys{response.root_keys().keys().begin(),
-                                          response.root_keys().keys().end()};
-        std::ranges::stable_sort(keys, {}, [](const auto& key) { return key.create_time(); });
-        JsonValue::Array list;
-        for (const auto& key : keys) list.push_back(root_key_metadata(key));
-        one.answer(std::move(list), &response);
-    });
+void answer_root_keyring(Exchange& one, const schema::Response& response) {
+    std::vector<schema::RootKey> keys{response.root_keys().keys().begin(),
+                                      response.root_keys().keys().end()};
+    std::ranges::stable_sort(keys, {}, [](const auto& key) { return key.create_time(); });
+    one.answer(json_list(keys, root_key_metadata), &response);
 }
 
 void rotate_root_keyring(const ExchangePtr& exchange) {
@@ -73,9 +68,7 @@ void remove_root_key(const ExchangePtr& exchange, const std::string& id) {
     request->mutable_change_root_key()->set_remove(*raw);
     request->mutable_change_root_key()->set_force(*force);
     exchange->ask(std::move(request), [](Exchange& one, const schema::Response& response) {
-        JsonValue json{JsonValue::Object{}};
-        json.set("Index", response.index());
-        one.answer(json, &response);
+        one.answer(JsonValue::Object{{"Index", response.index()}}, &response);
     });
 }
 
@@ -83,7 +76,8 @@ void remove_root_key(const ExchangePtr& exchange, const std::string& id) {
 
 Routes keyring_routes() {
     return {
-        {on_get, "/v1/operator/keyring/keys", list_root_keyring, "keyring-read"},
+        {on_get, "/v1/operator/keyring/keys",
+         read_all<&schema::Query::mutable_list_root_keys, answer_root_keyring>, "keyring-read"},
         {on_write, "/v1/operator/keyring/rotate", rotate_root_keyring, "keyring-rotate"},
         {on_delete, "/v1/operator/keyring/key/{id}", remove_root_key, "keyring-delete"},
     };

@@ -1,9 +1,11 @@
 // /v1/acl/auth-method(s), /v1/acl/binding-rule(s), /v1/acl/oidc and /v1/acl/login.
 #include "agent/api/json/acl.hpp"
 #include "agent/api/json/login.hpp"
+#include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "agent/rpc/login_calls.hpp"
 #include "engine/acl/auth_method.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/schema/json.hpp"
 
 namespace drover::agent {
@@ -26,21 +28,17 @@ void answer_login_row(Exchange& one, const schema::Response& response) {
 void answer_written_method(Exchange& one, const schema::Response& response) {
     if (response.acl().auth_methods().empty()) return answer_login_row(one, response);
     const schema::AclAuthMethod& method = response.acl().auth_methods(0);
-    std::string warnings;
-    for (const std::string& warning : acl::auth_method_warnings(method))
-        warnings += (warnings.empty() ? "" : "\n") + warning;
+    const std::string warnings = joined(acl::auth_method_warnings(method), "\n");
     JsonValue json = auth_method_json(method);
     if (!warnings.empty()) json.set("Warnings", warnings);
     one.answer(json, &response);
 }
 
 void answer_login_rows(Exchange& one, const schema::Response& response) {
-    JsonValue::Array list;
-    for (const auto& row : response.acl().auth_methods())
-        list.push_back(auth_method_stub_json(row));
-    for (const auto& row : response.acl().binding_rules())
-        list.push_back(binding_rule_stub_json(row));
-    one.answer(std::move(list), &response);
+    const auto& methods = response.acl().auth_methods();
+    one.answer(methods.empty() ? json_list(response.acl().binding_rules(), binding_rule_stub_json)
+                               : json_list(methods, auth_method_stub_json),
+               &response);
 }
 
 // `name` comes from the path, and is empty if the path has none.
@@ -54,18 +52,6 @@ void write_auth_method(const ExchangePtr& exchange, const std::string& name) {
     auto request = exchange->envelope();
     *request->mutable_change_acl()->mutable_put_auth_method() = std::move(*method);
     exchange->ask(std::move(request), answer_written_method);
-}
-
-void list_auth_methods(const ExchangePtr& exchange) {
-    auto request = exchange->envelope();
-    request->mutable_query()->mutable_list_auth_methods();
-    exchange->query(std::move(request), answer_login_rows);
-}
-
-void show_auth_method(const ExchangePtr& exchange, const std::string& name) {
-    auto request = exchange->envelope();
-    request->mutable_query()->set_auth_method(name);
-    exchange->query(std::move(request), answer_login_row);
 }
 
 void delete_auth_method(const ExchangePtr& exchange, const std::string& name) {
@@ -85,12 +71,6 @@ void write_binding_rule(const ExchangePtr& exchange, const std::string& id) {
     if (!id.empty() && raw_id(id) != rule.id())
         return exchange->fail(400, "ACL binding rule ID does not match request path");
     exchange->ask(std::move(request), answer_login_row);
-}
-
-void list_binding_rules(const ExchangePtr& exchange) {
-    auto request = exchange->envelope();
-    request->mutable_query()->mutable_list_binding_rules();
-    exchange->query(std::move(request), answer_login_rows);
 }
 
 void show_binding_rule(const ExchangePtr& exchange, const std::string& id) {
@@ -150,14 +130,17 @@ Routes login_routes() {
     const RouteBody rule_body = replicated(large_body(object_of<schema::AclBindingRule>()));
     const Content token = object_of<schema::AclToken>("Hash ExpirationTTL");
     return {
-        {on_get, "/v1/acl/auth-methods", list_auth_methods, anyone,
+        {on_get, "/v1/acl/auth-methods",
+         read_all<&schema::Query::mutable_list_auth_methods, answer_login_rows>, anyone,
          array_of<schema::AclAuthMethod>("Hash")},
         {on_write, "/v1/acl/auth-method", write_auth_method, "management", method, method_body},
-        {on_get, "/v1/acl/auth-method/{name}", show_auth_method, "management", method},
+        {on_get, "/v1/acl/auth-method/{name}",
+         read_one<&schema::Query::mutable_auth_method, answer_login_row>, "management", method},
         {on_write, "/v1/acl/auth-method/{name}", write_auth_method, "management", method,
          method_body},
         {on_delete, "/v1/acl/auth-method/{name}", delete_auth_method, "management", no_content},
-        {on_get, "/v1/acl/binding-rules", list_binding_rules, "management",
+        {on_get, "/v1/acl/binding-rules",
+         read_all<&schema::Query::mutable_list_binding_rules, answer_login_rows>, "management",
          array_of<schema::AclBindingRule>("Hash")},
         {on_write, "/v1/acl/binding-rule", write_binding_rule, "management", rule, rule_body},
         {on_get, "/v1/acl/binding-rule/{id}", show_binding_rule, "management", rule},

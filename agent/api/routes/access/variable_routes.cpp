@@ -1,9 +1,9 @@
 // /v1/vars and /v1/var/:path. The server encrypts and decrypts the items.
-#include <charconv>
 #include <map>
 #include <utility>
 
-#include "agent/api/answers/raw_answer.hpp"
+#include "agent/api/http/number_in.hpp"
+#include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "engine/base/duration.hpp"
 #include "engine/base/quoted.hpp"
@@ -119,13 +119,12 @@ Result<void> read_variable_parameters(const Exchange& exchange, schema::Variable
     if (cas.empty()) return {};
     if (lock_operations != 0)
         return fail(Errc::invalid_argument, "CAS can't be used with lock operations");
-    std::uint64_t index = 0;
-    const auto [stop, error] = std::from_chars(cas.data(), cas.data() + cas.size(), index);
-    if (error != std::errc{} || stop != cas.data() + cas.size()) {
+    const auto index = number_in<std::uint64_t>(cas);
+    if (!index) {
         return fail(Errc::invalid_argument,
                     "can not parse cas: " + drover::quoted(cas) + " is not a modify index");
     }
-    change.set_check_index(index);
+    change.set_check_index(*index);
     return {};
 }
 
@@ -133,7 +132,7 @@ void answer_variable_with(const Exchange& exchange, unsigned status, std::string
                           std::uint64_t index) {
     io::HttpFields headers{{"X-Nomad-Index", std::to_string(index)}};
     if (!body.empty()) headers.emplace_back("Content-Type", "application/json");
-    answer_as_is(exchange, status, std::move(body), std::move(headers));
+    exchange.responder().respond({status, std::move(headers), std::move(body)});
 }
 
 void answer_variable_change(Exchange& one, VariableOperation operation,
@@ -174,31 +173,22 @@ void change_variable_at(const ExchangePtr& exchange, const std::string& path) {
     });
 }
 
-void list_variables(const ExchangePtr& exchange) {
-    auto request = exchange->envelope();
-    request->mutable_query()->mutable_list_variables();
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        JsonValue::Array list;
-        for (const auto& row : response.variables().variables())
-            list.push_back(variable_metadata(row));
-        one.answer(std::move(list), &response);
-    });
+void answer_variables(Exchange& one, const schema::Response& response) {
+    one.answer(json_list(response.variables().variables(), variable_metadata), &response);
 }
 
-void show_variable(const ExchangePtr& exchange, const std::string& path) {
-    auto request = exchange->envelope();
-    request->mutable_query()->set_variable(path);
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer(whole_variable(response.variable()), &response);
-    });
+void answer_variable(Exchange& one, const schema::Response& response) {
+    one.answer(whole_variable(response.variable()), &response);
 }
 
 }  // namespace
 
 Routes variable_routes() {
     return {
-        {on_get, "/v1/vars", list_variables, any_token},
-        {on_get, "/v1/var/{path+}", show_variable, "variable:read"},
+        {on_get, "/v1/vars", read_all<&schema::Query::mutable_list_variables, answer_variables>,
+         any_token},
+        {on_get, "/v1/var/{path+}", read_one<&schema::Query::mutable_variable, answer_variable>,
+         "variable:read"},
         {on_write, "/v1/var/{path+}", change_variable_at, "variable:write", free_form,
          small_body()},
         {on_delete, "/v1/var/{path+}", change_variable_at, "variable:destroy", no_content},

@@ -1,9 +1,9 @@
 // Jobs: listed, registered, parsed, validated.
 #include <algorithm>
-#include <charconv>
 
 #include "agent/api/answers/list_answer.hpp"
 #include "agent/api/http/body_rules.hpp"
+#include "agent/api/http/number_in.hpp"
 #include "agent/api/http/web_interface.hpp"
 #include "agent/api/json/shapes.hpp"
 #include "agent/api/json/stubs.hpp"
@@ -55,10 +55,7 @@ std::optional<schema::Job> job_of(Exchange& exchange, const JsonValue& body) {
 void settle_namespace(const Exchange& exchange, const JsonValue& body, schema::Request& request,
                       schema::Job& job) {
     std::string chosen = exchange.text("namespace");
-    if (chosen.empty()) {
-        const JsonValue* const told = member_of(body, "Namespace");
-        if (told != nullptr && told->text() != nullptr) chosen = *told->text();
-    }
+    if (chosen.empty()) chosen = string_of(body, "Namespace");
     if (chosen.empty()) chosen = job.namespace_();
     if (chosen.empty()) chosen = "default";
     request.set_namespace_(chosen);
@@ -69,10 +66,7 @@ void settle_namespace(const Exchange& exchange, const JsonValue& body, schema::R
 void settle_region(const Exchange& exchange, const JsonValue& body, schema::Request& request,
                    schema::Job& job) {
     std::string chosen = exchange.text("region");
-    if (chosen.empty()) {
-        const JsonValue* const told = member_of(body, "Region");
-        if (told != nullptr && told->text() != nullptr) chosen = *told->text();
-    }
+    if (chosen.empty()) chosen = string_of(body, "Region");
     if (chosen.empty()) chosen = job.region();
     if (chosen.empty() || chosen == "global") chosen = exchange.region();
     request.set_region(chosen);
@@ -184,11 +178,10 @@ void validate(const Exchange& exchange, schema::Job job) {
     jobspec::ValidationLimits limits = host_rules();
     limits.priority_max = exchange.backend().config().server.job_max_priority;
     const jobspec::Validation validation = jobspec::review(job, limits);
-    JsonValue::Array errors;
-    for (const auto& error : validation.errors) errors.emplace_back(error);
+    JsonValue::Array errors(validation.errors.begin(), validation.errors.end());
     exchange.answer(JsonValue::Object{
         {"DriverConfigValidated", true},
-        {"ValidationErrors", errors.empty() ? JsonValue{} : JsonValue{std::move(errors)}},
+        {"ValidationErrors", null_if_empty(std::move(errors))},
         {"Error",
          validation.errors.empty() ? std::string{} : jobspec::error_text(validation.errors)},
         {"Warnings", jobspec::warning_text(validation.warnings)},
@@ -305,7 +298,7 @@ JsonValue annotations_json(const schema::PlanAnnotations& annotations) {
     }
     return JsonValue::Object{
         {"DesiredTGUpdates", schema::to_json_member(annotations, "DesiredTGUpdates")},
-        {"PreemptedAllocs", stubs.empty() ? JsonValue{} : JsonValue{std::move(stubs)}}};
+        {"PreemptedAllocs", null_if_empty(std::move(stubs))}};
 }
 
 // Go's zero time where there is none.
@@ -327,17 +320,15 @@ schema::Job admitted_form(const schema::JobPlanned& plan, const schema::Job& wri
 
 JsonValue planned_json(const schema::Response& response, bool diff, const schema::Job& planned) {
     const auto& plan = response.job_planned();
-    JsonValue::Array created;
-    for (const auto& evaluation : plan.created()) created.push_back(whole_evaluation(evaluation));
-    const JsonValue evaluation = whole_evaluation(plan.evaluation());
-    JsonValue json = JsonValue::Object{
-        {"Annotations", annotations_json(plan.annotations())},
-        {"FailedTGAllocs", *evaluation.find("FailedTGAllocs")},
-        {"JobModifyIndex", plan.job_modify_index()},
-        {"CreatedEvals", created.empty() ? JsonValue{} : JsonValue{std::move(created)}},
-        {"Diff", JsonValue{}},
-        {"NextPeriodicLaunch", next_launch_text(plan.next_periodic_launch_ns())},
-        {"Warnings", plan.warnings()}};
+    const JsonValue evaluation = schema::to_json_value(plan.evaluation());
+    JsonValue json =
+        JsonValue::Object{{"Annotations", annotations_json(plan.annotations())},
+                          {"FailedTGAllocs", *evaluation.find("FailedTGAllocs")},
+                          {"JobModifyIndex", plan.job_modify_index()},
+                          {"CreatedEvals", null_if_empty(json_list(plan.created()))},
+                          {"Diff", JsonValue{}},
+                          {"NextPeriodicLaunch", next_launch_text(plan.next_periodic_launch_ns())},
+                          {"Warnings", plan.warnings()}};
     if (diff) {
         const schema::Job canonical = admitted_form(plan, planned);
         schema::JobDiff difference =
@@ -377,48 +368,35 @@ void job_deployments(const ExchangePtr& exchange, const std::string& id) {
     request->mutable_query()->mutable_job_deployments()->set_job_id(id);
     request->mutable_query()->mutable_job_deployments()->set_all(*all);
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        JsonValue::Array list;
-        for (const auto& deployment : response.deployments().deployments())
-            list.push_back(schema::to_json_value(deployment));
-        one.answer(std::move(list), &response);
+        one.answer(json_list(response.deployments().deployments()), &response);
     });
 }
 
-void job_deployment(const ExchangePtr& exchange, const std::string& id) {
-    auto request = exchange->envelope();
-    request->mutable_query()->set_job_latest_deployment(id);
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer(
-            response.has_deployment() ? schema::to_json_value(response.deployment()) : JsonValue{},
-            &response);
-    });
+void answer_latest_deployment(Exchange& one, const schema::Response& response) {
+    one.answer(
+        response.has_deployment() ? schema::to_json_value(response.deployment()) : JsonValue{},
+        &response);
 }
 
 void job_submission(const ExchangePtr& exchange, const std::string& id) {
     const std::string told = exchange->text("version");
-    std::uint64_t version = 0;
-    const char* const end = told.data() + told.size();
-    const auto [stop, error] = std::from_chars(told.data(), end, version);
-    if (told.empty() || error != std::errc{} || stop != end) {
+    const auto version = number_in<std::uint64_t>(told);
+    if (!version) {
         return exchange->fail(400, "version=\"" + told + "\": give a version of the job");
     }
     auto request = exchange->envelope();
     auto& asked = *request->mutable_query()->mutable_job_submission();
     asked.set_job_id(id);
-    asked.set_version(version);
+    asked.set_version(*version);
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
         one.answer(schema::to_json_value(response.job_submission()), &response);
     });
 }
 
-void job_summary(const ExchangePtr& exchange, const std::string& id) {
-    auto request = exchange->envelope();
-    request->mutable_query()->set_job_summary(id);
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        schema::JsonPrinter out;
-        print_summary(response.job_summary(), out);
-        one.answer_printed(out.take(), response);
-    });
+void answer_job_summary(Exchange& one, const schema::Response& response) {
+    schema::JsonPrinter out;
+    print_summary(response.job_summary(), out);
+    one.answer_printed(out.take(), response);
 }
 
 }  // namespace
@@ -456,11 +434,14 @@ Routes job_routes() {
          array_of<schema::Evaluation>()},
         {on_get, "/v1/job/{id+}/deployments", job_deployments, "read-job",
          array_of<schema::Deployment>()},
-        {on_get, "/v1/job/{id+}/deployment", job_deployment, "read-job",
-         object_of<schema::Deployment>()},
+        {on_get, "/v1/job/{id+}/deployment",
+         read_one<&schema::Query::mutable_job_latest_deployment, answer_latest_deployment>,
+         "read-job", object_of<schema::Deployment>()},
         {on_get, "/v1/job/{id+}/submission", job_submission, "read-job",
          object_of<schema::JobSubmission>()},
-        {on_get, "/v1/job/{id+}/summary", job_summary, "read-job", object_of<schema::JobSummary>()},
+        {on_get, "/v1/job/{id+}/summary",
+         read_one<&schema::Query::mutable_job_summary, answer_job_summary>, "read-job",
+         object_of<schema::JobSummary>()},
     };
 }
 

@@ -13,8 +13,7 @@ using schema::JsonValue;
 
 std::string target_text(const JsonValue& body, std::string_view name) {
     const JsonValue* const target = member_of(body, "Target");
-    const JsonValue* const value = target == nullptr ? nullptr : member_of(*target, name);
-    return value == nullptr || value->text() == nullptr ? std::string{} : *value->text();
+    return target == nullptr ? std::string{} : string_of(*target, name);
 }
 
 // What the body names beside the path must be the same. Answers the request where it is not.
@@ -63,12 +62,8 @@ void scale(const ExchangePtr& exchange, const std::string& id) {
     });
 }
 
-void show_scale(const ExchangePtr& exchange, const std::string& id) {
-    auto request = exchange->envelope();
-    request->mutable_query()->set_job_scale(id);
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        one.answer(schema::to_json_value(response.job_scale()), &response);
-    });
+void answer_scale(Exchange& one, const schema::Response& response) {
+    one.answer(schema::to_json_value(response.job_scale()), &response);
 }
 
 // ---- policies
@@ -87,11 +82,7 @@ void list_policies(const ExchangePtr& exchange) {
     wanted.set_job_id(exchange->text("job"));
     wanted.set_type(exchange->text("type"));
     exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        JsonValue::Array stubs;
-        for (const auto& policy : response.scaling_policies().policies()) {
-            stubs.push_back(policy_stub(policy));
-        }
-        one.answer(std::move(stubs), &response);
+        one.answer(json_list(response.scaling_policies().policies(), policy_stub), &response);
     });
 }
 
@@ -111,8 +102,8 @@ void show_policy(const ExchangePtr& exchange, const std::string& text) {
 
 Routes scaling_routes() {
     return {
-        {on_get, "/v1/job/{id+}/scale", show_scale, "read-job-scaling",
-         object_of<schema::JobScaleStatus>()},
+        {on_get, "/v1/job/{id+}/scale", read_one<&schema::Query::mutable_job_scale, answer_scale>,
+         "read-job-scaling", object_of<schema::JobScaleStatus>()},
         {on_write, "/v1/job/{id+}/scale", scale, "scale-job", free_form, job_write_body()},
         {on_get, "/v1/scaling/policies", list_policies, "list-scaling-policies",
          array_of<schema::ScalingPolicy>()},

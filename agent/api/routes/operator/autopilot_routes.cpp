@@ -1,13 +1,14 @@
 // /v1/operator/autopilot: the autopilot configuration and the health of the servers.
-#include <charconv>
 #include <utility>
 
+#include "agent/api/http/number_in.hpp"
 #include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "agent/config/release.hpp"
 #include "engine/base/duration.hpp"
 #include "engine/schema/json.hpp"
 #include "engine/schema/json/json_text.hpp"
+#include "engine/schema/objects/failure.hpp"
 
 namespace drover::agent {
 namespace {
@@ -58,26 +59,21 @@ Result<void> read_setting(const std::string& key, const JsonValue& value,
     return {};
 }
 
-void read_autopilot(const ExchangePtr& exchange) {
-    auto request = exchange->envelope();
-    request->mutable_query()->mutable_autopilot_configuration();
-    exchange->query(std::move(request), [](Exchange& one, const schema::Response& response) {
-        const schema::AutopilotConfiguration& settings = response.autopilot_configuration();
-        one.answer(
-            JsonValue::Object{{"CleanupDeadServers", settings.cleanup_dead_servers()},
-                              {"LastContactThreshold",
-                               duration_text(Duration{settings.last_contact_threshold_ns()})},
-                              {"MaxTrailingLogs", settings.max_trailing_logs()},
-                              {"MinQuorum", std::uint64_t{settings.min_quorum()}},
-                              {"ServerStabilizationTime",
-                               duration_text(Duration{settings.server_stabilization_time_ns()})},
-                              {"EnableRedundancyZones", false},
-                              {"DisableUpgradeMigration", false},
-                              {"EnableCustomUpgrades", false},
-                              {"CreateIndex", settings.create_index()},
-                              {"ModifyIndex", settings.modify_index()}},
-            &response);
-    });
+void answer_autopilot(Exchange& one, const schema::Response& response) {
+    const schema::AutopilotConfiguration& settings = response.autopilot_configuration();
+    one.answer(JsonValue::Object{{"CleanupDeadServers", settings.cleanup_dead_servers()},
+                                 {"LastContactThreshold",
+                                  duration_text(Duration{settings.last_contact_threshold_ns()})},
+                                 {"MaxTrailingLogs", settings.max_trailing_logs()},
+                                 {"MinQuorum", std::uint64_t{settings.min_quorum()}},
+                                 {"ServerStabilizationTime",
+                                  duration_text(Duration{settings.server_stabilization_time_ns()})},
+                                 {"EnableRedundancyZones", false},
+                                 {"DisableUpgradeMigration", false},
+                                 {"EnableCustomUpgrades", false},
+                                 {"CreateIndex", settings.create_index()},
+                                 {"ModifyIndex", settings.modify_index()}},
+               &response);
 }
 
 void write_autopilot(const ExchangePtr& exchange) {
@@ -93,24 +89,22 @@ void write_autopilot(const ExchangePtr& exchange) {
         if (!read) return exchange->fail(400, error_prefix + read.error().message);
     }
     if (const std::string* const text = exchange->parameter("cas")) {
-        std::uint64_t index = 0;
-        const char* const end = text->data() + text->size();
-        if (std::from_chars(text->data(), end, index) != std::from_chars_result{end, {}}) {
+        const auto index = number_in<std::uint64_t>(*text);
+        if (!index) {
             return exchange->fail(400,
                                   "Error parsing cas value: \"" + *text + "\" is not an index");
         }
         change.set_enforce_index(true);
-        change.set_modify_index(index);
+        change.set_modify_index(*index);
     }
     const bool checks = change.enforce_index();
-    exchange->consult(
-        std::move(request), [checks](Exchange& one, const schema::Response& response) {
-            const bool has_lost =
-                response.failure().code() == static_cast<std::uint32_t>(Errc::conflict);
-            if (response.has_failure() && !has_lost) return one.fail(response);
-            if (!checks) return one.answer_empty(&response);
-            one.answer(JsonValue{!has_lost}, &response);
-        });
+    exchange->consult(std::move(request),
+                      [checks](Exchange& one, const schema::Response& response) {
+                          const bool has_lost = has_failed_with(response, Errc::conflict);
+                          if (response.has_failure() && !has_lost) return one.fail(response);
+                          if (!checks) return one.answer_empty(&response);
+                          one.answer(JsonValue{!has_lost}, &response);
+                      });
 }
 
 // The names are those of /v1/agent/self.
@@ -176,7 +170,9 @@ JsonValue autopilot_health_json(const schema::AutopilotHealth& health) {
 
 Routes autopilot_routes() {
     return {
-        {on_get, "/v1/operator/autopilot/configuration", read_autopilot, "operator:read"},
+        {on_get, "/v1/operator/autopilot/configuration",
+         read_all<&schema::Query::mutable_autopilot_configuration, answer_autopilot>,
+         "operator:read"},
         {on_write, "/v1/operator/autopilot/configuration", write_autopilot, "operator:write",
          free_form, large_body()},
         {on_get, "/v1/operator/autopilot/health", show_autopilot_health, "operator:read"},
