@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <cstdint>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -142,6 +143,22 @@ int run(const Command& command, const std::vector<std::string>& arguments) {
 }
 
 }  // namespace
+
+Command::Count Command::count_in(std::string_view usage) {
+    Count count{};
+    int depth = 0;
+    for (std::size_t i = 0; i < usage.size(); ++i) {
+        const bool opens = usage[i] == '<' || usage[i] == '[';
+        if (opens && depth == 0 && !usage.substr(i).starts_with("[options]")) {
+            ++count.max;
+            if (usage[i] == '<') ++count.min;
+        }
+        if (opens) ++depth;
+        if (usage[i] == '>' || usage[i] == ']') --depth;
+    }
+    if (usage.find("...") != std::string_view::npos) count.max = SIZE_MAX;
+    return count;
+}
 
 int run_command_line(const std::vector<std::string>& arguments) {
     const EscapedOutput escaped;

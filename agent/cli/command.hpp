@@ -24,14 +24,17 @@ struct Command {
     struct Count {
         std::size_t min, max;
     };
+    // Reads how many arguments a usage line shows: <required>, [optional], and ... for any number.
+    [[nodiscard]] static Count count_in(std::string_view usage);
+
     std::vector<std::string_view> names;  // "job run", "run"
-    std::string_view usage{};             // "[options] <path>"
+    std::string_view usage{"[options]"};  // "[options] <path>"
     std::string_view summary;             // one line for lists
     std::string_view topic{};             // what a noun with many commands lists it under
     std::string_view help{};              // what else is worth knowing
     std::string_view exits{};             // "0 done, 1 error, 2 …", where there is more than that
     std::vector<FlagSpec> flags{};
-    Count arguments{0, 0};
+    Count arguments{count_in(usage)};
     int (*run)(const Invocation&);
     bool uses_api = true;
     bool runs_another = false;  // what follows the first argument is another program's

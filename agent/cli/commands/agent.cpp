@@ -266,7 +266,6 @@ int agent_command(const Invocation& invocation) {
 std::vector<Command> agent_commands() {
     std::vector<Command> commands{
         {.names = {"agent"},
-         .usage = "[options]",
          .summary = "Run an agent: a server, a client, or both",
          .help = "The agent runs until it receives SIGINT or SIGTERM. Tasks keep running after the "
                  "agent exits, except in dev mode. On SIGHUP the agent reloads its TLS "

@@ -159,12 +159,10 @@ constexpr FlagSpec log_of_server_flag{
 std::vector<Command> agent_look_commands() {
     return {
         {.names = {"agent-info"},
-         .usage = "[options]",
          .summary = "Show the state of an agent",
          .flags = {json_flag, template_flag},
          .run = agent_info},
         {.names = {"check"},
-         .usage = "[options]",
          .summary = "Check an agent's health, with Nagios-compatible exit codes",
          .exits = "0 healthy, 1 invalid options, 2 critical",
          .flags = {{"min-peers", true,
@@ -173,7 +171,6 @@ std::vector<Command> agent_look_commands() {
                     "minimum number of servers that a client must know (default 1)"}},
          .run = check_agent},
         {.names = {"monitor"},
-         .usage = "[options]",
          .summary = "Stream the log of an agent",
          .help = "The -log-level may be more verbose than the agent's own log level. Use `monitor "
                  "export` to print earlier log lines.",
@@ -185,7 +182,6 @@ std::vector<Command> agent_look_commands() {
                    {"json", false, "print the lines as JSON"}},
          .run = monitor_log},
         {.names = {"monitor export"},
-         .usage = "[options]",
          .summary = "Print the earlier log lines of an agent",
          .flags = {{"on-disk", false, "read the agent's log_file"},
                    {"service-name", true, "not supported: use journalctl on the agent's machine"},
@@ -195,7 +191,6 @@ std::vector<Command> agent_look_commands() {
                    log_of_server_flag},
          .run = export_log},
         {.names = {"event", "event stream"},
-         .usage = "[options]",
          .summary = "Stream the events of the cluster",
          .help = "Each output line shows the index, topic, type and key of one event.",
          .flags = {{"topic", true, "stream only this topic, such as Job or Job:web; repeatable"},
@@ -213,7 +208,6 @@ std::vector<Command> agent_look_commands() {
          .flags = {{"show-url", false, "only print the address"},
                    {"authenticate", false,
                     "sign the page in with your token, through a one-time token"}},
-         .arguments = {0, 1},
          .run = open_web_ui}};
 }
 

@@ -9,6 +9,7 @@ namespace {
 
 std::vector<Command> in_table_order() {
     std::vector<Command> all{{.names = {"version"},
+                              .usage = "",
                               .summary = "Print Drover's version",
                               .run = version,
                               .uses_api = false}};

@@ -1,7 +1,6 @@
 // `config validate`: reads and checks an agent's configuration without starting the agent.
 #include <fstream>
 #include <iostream>
-#include <limits>
 
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
@@ -65,7 +64,6 @@ std::vector<Command> config_commands() {
                      "and the result must be a complete configuration. It checks the certificate "
                      "if its files can be read. Addresses and ports are checked only when the "
                      "agent starts.",
-             .arguments = {1, std::numeric_limits<std::size_t>::max()},
              .run = config_validate,
              .uses_api = false}};
 }

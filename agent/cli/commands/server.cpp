@@ -95,7 +95,6 @@ int server_join(const Invocation& invocation) {
 std::vector<Command> server_commands() {
     return {
         {.names = {"server members", "server-members"},
-         .usage = "[options]",
          .summary = "List the servers",
          .flags = {{"detailed", false, "show all tags"},
                    json_flag,
@@ -122,7 +121,6 @@ std::vector<Command> server_commands() {
          .flags = {{"prune", false,
                     "remove the server permanently; it can then rejoin only with an empty data "
                     "directory"}},
-         .arguments = {1, 1},
          .run = server_force_leave},
     };
 }

@@ -128,7 +128,6 @@ int service_delete(const Invocation& invocation) {
 std::vector<Command> service_commands() {
     return {
         {.names = {"service list"},
-         .usage = "[options]",
          .summary = "List services with their tags",
          .flags = {{"name", true, "list only services whose name starts with this prefix"},
                    json_flag,
@@ -145,7 +144,6 @@ std::vector<Command> service_commands() {
                    json_flag,
                    template_flag,
                    verbose_flag},
-         .arguments = {1, 1},
          .run = service_info},
         {.names = {"service delete"},
          .usage = "[options] <service> <id>",
@@ -153,7 +151,6 @@ std::vector<Command> service_commands() {
          .help =
              "`service info -verbose` shows the instance IDs. The task keeps running, and its node "
              "registers the instance again when a service or a check of the allocation changes.",
-         .arguments = {2, 2},
          .run = service_delete},
     };
 }

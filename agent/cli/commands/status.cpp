@@ -59,7 +59,6 @@ std::vector<Command> status_commands() {
          .usage = "[options] [id]",
          .summary = "List jobs, or show any object by its ID",
          .flags = job_status_flags(),
-         .arguments = {0, 1},
          .run = any_status},
     };
 }

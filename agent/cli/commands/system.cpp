@@ -25,12 +25,14 @@ int system_reconcile_summaries(const Invocation& invocation) {
 std::vector<Command> system_commands() {
     return {
         {.names = {"system gc"},
+         .usage = "",
          .summary = "Run garbage collection now, ignoring the age thresholds",
          .help = "The command removes dead jobs, terminal evaluations, allocations and "
                  "deployments, and nodes that are down. In a large cluster, garbage collection "
                  "continues after the command returns.",
          .run = system_gc},
         {.names = {"system reconcile summaries"},
+         .usage = "",
          .summary = "Recompute the summaries of all jobs",
          .run = system_reconcile_summaries},
     };

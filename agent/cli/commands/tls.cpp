@@ -259,7 +259,6 @@ int cert_info(const Invocation& given) {
 std::vector<Command> tls_commands() {
     return {
         {.names = {"tls ca create"},
-         .usage = "[options]",
          .summary = "Create a certificate authority (CA)",
          .help = "The command writes DOMAIN-agent-ca.pem and DOMAIN-agent-ca-key.pem to the "
                  "current directory. Copy the CA certificate to every agent. No agent needs the "
@@ -284,11 +283,9 @@ std::vector<Command> tls_commands() {
         {.names = {"tls ca info"},
          .usage = "<CA file>",
          .summary = "Show a certificate authority",
-         .arguments = {1, 1},
          .run = certificates::ca_info,
          .uses_api = false},
         {.names = {"tls cert create"},
-         .usage = "[options]",
          .summary = "Create a certificate for servers, clients or the CLI",
          .help = "The command writes REGION-ROLE-DOMAIN.pem and REGION-ROLE-DOMAIN-key.pem to the "
                  "current directory. The certificate is valid for ROLE.REGION.DOMAIN and "
@@ -310,7 +307,6 @@ std::vector<Command> tls_commands() {
         {.names = {"tls cert info"},
          .usage = "<certificate file>",
          .summary = "Show a certificate",
-         .arguments = {1, 1},
          .run = certificates::cert_info,
          .uses_api = false},
     };

@@ -31,7 +31,6 @@ int windows_service_uninstall(const Invocation& /*invocation*/) {
 
 std::vector<Command> windows_commands() {
     return {{.names = {"windows service install"},
-             .usage = "[options]",
              .summary = "Install and start the agent as a Windows service",
              .help = "Run the command as an administrator. It copies the programs, and writes the "
                      "configuration of a client if the configuration directory is empty. The "
@@ -46,6 +45,7 @@ std::vector<Command> windows_commands() {
              .run = windows_service_install,
              .uses_api = false},
             {.names = {"windows service uninstall"},
+             .usage = "",
              .summary = "Stop and remove the Windows service",
              .help = "Tasks keep running, so drain the node first. No file is deleted.",
              .run = windows_service_uninstall,

@@ -222,7 +222,6 @@ int auth_method_list(const Invocation& invocation) {
 std::vector<Command> acl_auth_method_commands() {
     return {
         {.names = {"acl auth-method create"},
-         .usage = "[options]",
          .summary = "Create an auth method for logging in with an identity provider",
          .help = "The options -name, -type, -token-locality, -max-token-ttl and -config are "
                  "required. The auth method's binding rules determine the permissions of a login. "
@@ -234,16 +233,13 @@ std::vector<Command> acl_auth_method_commands() {
          .usage = "[options] <name>",
          .summary = "Delete an auth method and its binding rules",
          .help = "Tokens that the deleted auth method has issued stay valid until they expire.",
-         .arguments = {1, 1},
          .run = auth_method_delete},
         {.names = {"acl auth-method info"},
          .usage = "[options] <name>",
          .summary = "Show an auth method, without its secrets",
          .flags = {json_flag, template_flag},
-         .arguments = {1, 1},
          .run = auth_method_info},
         {.names = {"acl auth-method list"},
-         .usage = "[options]",
          .summary = "List auth methods",
          .help = "Listing auth methods needs no ACL token.",
          .flags = {json_flag, template_flag},
@@ -255,7 +251,6 @@ std::vector<Command> acl_auth_method_commands() {
              "Only the fields that you set with options change. -config replaces the whole "
              "configuration, but a secret that you give as \"redacted\" keeps its stored value.",
          .flags = with_auth_method_flags({}),
-         .arguments = {1, 1},
          .run = auth_method_update},
     };
 }

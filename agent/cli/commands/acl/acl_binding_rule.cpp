@@ -131,7 +131,6 @@ int binding_rule_list(const Invocation& invocation) {
 std::vector<Command> acl_binding_rule_commands() {
     return {
         {.names = {"acl binding-rule create"},
-         .usage = "[options]",
          .summary = "Create a rule that grants a role or a policy at login",
          .help = "The options -auth-method and -bind-type are required, and so is -bind-name "
                  "unless the bind type is management. Without -selector, the rule applies to every "
@@ -143,16 +142,13 @@ std::vector<Command> acl_binding_rule_commands() {
          .summary = "Delete a binding rule",
          .help = "Tokens that were issued under the deleted rule keep their permissions until they "
                  "expire.",
-         .arguments = {1, 1},
          .run = binding_rule_delete},
         {.names = {"acl binding-rule info"},
          .usage = "[options] <rule-id>",
          .summary = "Show a binding rule",
          .flags = {json_flag, template_flag},
-         .arguments = {1, 1},
          .run = binding_rule_info},
         {.names = {"acl binding-rule list"},
-         .usage = "[options]",
          .summary = "List binding rules",
          .flags = acl_list_flags(),
          .run = binding_rule_list},
@@ -163,7 +159,6 @@ std::vector<Command> acl_binding_rule_commands() {
                  "to another auth method.",
          .flags = with_binding_rule_flags(
              {{"no-merge", false, "clear the description and the selector unless they are given"}}),
-         .arguments = {1, 1},
          .run = binding_rule_update},
     };
 }

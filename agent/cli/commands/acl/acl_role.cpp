@@ -136,7 +136,6 @@ std::vector<FlagSpec> with_role_flags(std::vector<FlagSpec> flags) {
 std::vector<Command> acl_role_commands() {
     return {
         {.names = {"acl role create"},
-         .usage = "[options]",
          .summary = "Create a role",
          .help = "A role needs a name and at least one policy. The policies must already exist.",
          .flags = with_role_flags({json_flag, template_flag}),
@@ -145,7 +144,6 @@ std::vector<Command> acl_role_commands() {
          .usage = "[options] <role-id>",
          .summary = "Delete a role",
          .help = "Tokens that have the deleted role immediately lose the role's policies.",
-         .arguments = {1, 1},
          .run = acl_role_delete},
         {.names = {"acl role info"},
          .usage = "[options] <role-id>",
@@ -153,10 +151,8 @@ std::vector<Command> acl_role_commands() {
          .flags = {{"by-name", false, "look up the role by name instead of by ID"},
                    json_flag,
                    template_flag},
-         .arguments = {1, 1},
          .run = acl_role_info},
         {.names = {"acl role list"},
-         .usage = "[options]",
          .summary = "List roles",
          .help = "A management token lists all roles. Any other token lists only its own roles.",
          .flags = acl_list_flags(),
@@ -171,7 +167,6 @@ std::vector<Command> acl_role_commands() {
                                "replace the whole role instead of merging, and keep only its ID"},
                               json_flag,
                               template_flag}),
-         .arguments = {1, 1},
          .run = acl_role_update},
     };
 }

@@ -207,7 +207,6 @@ int log_in(const Invocation& invocation) {
 std::vector<Command> login_commands() {
     return {
         {.names = {"login"},
-         .usage = "[options]",
          .summary = "Log in with an identity provider to get an ACL token",
          .help = "With an OIDC auth method, the command opens a browser, or the program in the "
                  "BROWSER environment variable. The command prints the token and does not store "

@@ -248,7 +248,6 @@ std::vector<Command> alloc_commands() {
                    template_flag,
                    verbose_flag,
                    ui_flag},
-         .arguments = {0, 1},
          .run = alloc_status},
         alloc_logs_command(),
         {.names = {"alloc stop"},
@@ -263,7 +262,6 @@ std::vector<Command> alloc_commands() {
                    verbose_flag,
                    {"reschedule", false,
                     "reschedule the allocation as if it had failed, even in a batch job"}},
-         .arguments = {1, 1},
          .run = alloc_stop},
     };
     for (auto* const part :

@@ -73,7 +73,6 @@ std::vector<Command> alloc_check_commands() {
          .summary = "Show the results of an allocation's health checks",
          .help = "The command fetches the latest result of each check from the allocation's node.",
          .flags = {json_flag, template_flag, verbose_flag},
-         .arguments = {1, 1},
          .run = alloc_checks}};
 }
 

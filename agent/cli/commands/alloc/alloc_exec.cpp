@@ -49,7 +49,6 @@ std::vector<Command> alloc_exec_commands() {
                  "The command is terminated when the task stops or when `alloc exec` exits.",
              .exits = "the command's exit code, or 1 if the command could not be started",
              .flags = exec_flags(),
-             .arguments = {2, SIZE_MAX},
              .run = alloc_exec,
              .runs_another = true}};
 }

@@ -103,7 +103,6 @@ std::vector<Command> alloc_fs_commands() {
                        for_job_flag,
                        of_group_flag,
                        verbose_flag},
-             .arguments = {1, 2},
              .run = alloc_fs}};
 }
 

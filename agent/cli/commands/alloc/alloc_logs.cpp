@@ -94,7 +94,6 @@ Command alloc_logs_command() {
                   for_job_flag,
                   of_group_flag,
                   verbose_flag},
-        .arguments = {1, 2},
         .run = alloc_logs};
 }
 

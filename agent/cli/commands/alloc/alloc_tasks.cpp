@@ -86,13 +86,11 @@ std::vector<Command> alloc_task_commands() {
                    for_job_flag,
                    of_group_flag,
                    verbose_flag},
-         .arguments = {1, 2},
          .run = alloc_restart},
         {.names = {"alloc gc"},
          .usage = "[options] <allocation>",
          .summary = "Garbage-collect the files of a terminal allocation",
          .flags = {verbose_flag},
-         .arguments = {1, 1},
          .run = alloc_gc},
         {.names = {"alloc pause"},
          .usage = "[options] <allocation> [task]",
@@ -108,7 +106,6 @@ std::vector<Command> alloc_task_commands() {
                    for_job_flag,
                    of_group_flag,
                    verbose_flag},
-         .arguments = {1, 2},
          .run = alloc_pause},
         {.names = {"alloc signal"},
          .usage = "[options] <allocation> [task]",
@@ -118,7 +115,6 @@ std::vector<Command> alloc_task_commands() {
                    for_job_flag,
                    of_group_flag,
                    verbose_flag},
-         .arguments = {1, 2},
          .run = alloc_signal}};
 }
 

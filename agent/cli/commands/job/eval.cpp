@@ -166,10 +166,8 @@ std::vector<Command> eval_commands() {
          .flags = {{"filter", true,
                     "filter expression, such as 'JobID == \"web\" and Status == \"pending\"'"},
                    yes_flag},
-         .arguments = {0, 1},
          .run = eval_delete},
         {.names = {"eval list"},
-         .usage = "[options]",
          .summary = "List evaluations",
          .flags = {{"filter", true, "filter expression, such as 'TriggeredBy == \"node-update\"'"},
                    {"job", true, "list only the evaluations of this job"},
@@ -191,7 +189,6 @@ std::vector<Command> eval_commands() {
                    template_flag,
                    verbose_flag,
                    ui_flag},
-         .arguments = {1, 1},
          .run = eval_status},
     };
 }

@@ -110,7 +110,6 @@ std::vector<Command> job_action_commands() {
              .help = "An action is a command that a task defines in an action block.",
              .exits = "the action's exit code, or 1 if the action could not be started",
              .flags = action_flags(),
-             .arguments = {0, 1},
              .run = job_action}};
 }
 

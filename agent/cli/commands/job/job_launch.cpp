@@ -206,7 +206,6 @@ std::vector<Command> job_launch_commands() {
                    {"wait", false,
                     "wait until the dispatched job finishes, and exit with 2 if one of its tasks "
                     "failed"}},
-         .arguments = {1, 2},
          .run = job_dispatch},
         {.names = {"job periodic force"},
          .usage = "[options] <periodic job>",
@@ -216,7 +215,6 @@ std::vector<Command> job_launch_commands() {
                  "still running.",
          .exits = placement_exits,
          .flags = {detach_flag, verbose_flag},
-         .arguments = {1, 1},
          .run = job_periodic_force},
         {.names = {"job tag apply"},
          .usage = "-name <tag> [options] <job>",

@@ -99,14 +99,12 @@ std::vector<Command> job_look_commands() {
                    template_flag,
                    {"with-vars", false,
                     "with -hcl: print the values of the job's variables to standard error"}},
-         .arguments = {1, 1},
          .run = job_inspect},
         {.names = {"job allocs"},
          .usage = "[options] <job>",
          .summary = "List the allocations of a job",
          .topic = "Inspect",
          .flags = {earlier_jobs_flag, json_flag, template_flag, verbose_flag},
-         .arguments = {1, 1},
          .run = job_allocs},
         {.names = {"job deployments"},
          .usage = "[options] <job>",
@@ -117,7 +115,6 @@ std::vector<Command> job_look_commands() {
                    json_flag,
                    template_flag,
                    verbose_flag},
-         .arguments = {1, 1},
          .run = job_deployments},
     };
 }

@@ -456,7 +456,6 @@ std::vector<Command> job_restart_commands() {
                        no_shutdown_delay_flag,
                        {"yes", false, "answer yes to all prompts"},
                        verbose_flag},
-             .arguments = {1, 1},
              .run = job_restart}};
 }
 

@@ -388,7 +388,6 @@ std::vector<Command> job_run_commands() {
          .help = "The file is example.nomad.hcl unless another name is given. An existing file is "
                  "never overwritten.",
          .flags = init_flags(),
-         .arguments = {0, 1},
          .run = job_init,
          .uses_api = false},
         {.names = {"job validate", "validate"},
@@ -398,7 +397,6 @@ std::vector<Command> job_run_commands() {
          .help = "Use - as the path to read from standard input.",
          .exits = "0 the job is valid, 1 the job is invalid",
          .flags = with_variables({}),
-         .arguments = {1, 1},
          .run = job_validate},
         {.names = {"job plan", "plan"},
          .usage = "[options] <path>",
@@ -414,7 +412,6 @@ std::vector<Command> job_run_commands() {
                              template_flag,
                              {"policy-override", false, ""},
                              verbose_flag}),
-         .arguments = {1, 1},
          .run = job_plan,
          .error_code = 255},
         {.names = {"job run", "run"},
@@ -436,7 +433,6 @@ std::vector<Command> job_run_commands() {
               ui_flag,
               {"policy-override", false, ""},
               {"eval-priority", true, "priority of the evaluation (default: the job's priority)"}}),
-         .arguments = {1, 1},
          .run = job_run},
     };
 }

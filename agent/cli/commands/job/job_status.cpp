@@ -318,7 +318,6 @@ std::vector<Command> job_status_commands() {
          .summary = "List jobs, or show one",
          .topic = "Inspect",
          .flags = job_status_flags(),
-         .arguments = {0, 1},
          .run = job_status},
         {.names = {"job history"},
          .usage = "[options] <job>",
@@ -332,7 +331,6 @@ std::vector<Command> job_status_commands() {
                    {"version", true, "show only this version"},
                    json_flag,
                    template_flag},
-         .arguments = {1, 1},
          .run = job_history},
     };
 }

@@ -124,10 +124,8 @@ std::vector<Command> scaling_commands() {
          .topic = "Inspect",
          .help = "The servers keep the latest 20 scaling events of each group.",
          .flags = {verbose_flag},
-         .arguments = {1, 1},
          .run = job_scaling_events},
         {.names = {"scaling policy list"},
-         .usage = "[options]",
          .summary = "List scaling policies",
          .flags = {{"job", true, "list only the policies of this job"},
                    {"type", true, "list only policies of this type, such as horizontal"},
@@ -140,7 +138,6 @@ std::vector<Command> scaling_commands() {
          .summary = "Show a scaling policy",
          .help = "You can give a prefix of the policy's ID.",
          .flags = {json_flag, template_flag, verbose_flag},
-         .arguments = {1, 1},
          .run = scaling_policy_info},
     };
 }

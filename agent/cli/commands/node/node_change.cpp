@@ -324,7 +324,6 @@ std::vector<Command> node_change_commands() {
                    {"json", false, "with -what-if: print the prediction as JSON"},
                    this_node_flag,
                    yes_flag},
-         .arguments = {0, 1},
          .run = node_drain},
         {.names = {"node eligibility", "node-eligibility"},
          .usage = "[options] [node]",
@@ -333,7 +332,6 @@ std::vector<Command> node_change_commands() {
                    {"disable", false,
                     "make the node ineligible; its existing allocations keep running"},
                    this_node_flag},
-         .arguments = {0, 1},
          .run = node_eligibility},
         {.names = {"node fence"},
          .usage = "[options] <node>",
@@ -342,21 +340,17 @@ std::vector<Command> node_change_commands() {
                  "stop_on_client_after or an exclusive CSI volume, or after a restore. This "
                  "command lets them start at once. Switch the machine off first: if it still runs, "
                  "two copies run and may write to one volume. Name a purged node by its full ID.",
-         .arguments = {1, 1},
          .run = node_fence},
         {.names = {"node abandon-cluster"},
-         .usage = "[options]",
          .summary = "Let a node whose cluster is lost join a new cluster",
          .help = "A node that has allocations does not register with servers that belong to a "
                  "different cluster. After this command, the node joins those servers and stops "
                  "its tasks. Point -address at the node's own agent.",
-         .arguments = {0, 0},
          .run = node_abandon_cluster},
         {.names = {"node gc"},
          .usage = "[options] [node]",
          .summary = "Garbage-collect the files of a node's terminal allocations",
          .flags = {this_node_flag},
-         .arguments = {0, 1},
          .run = node_gc},
     };
 }

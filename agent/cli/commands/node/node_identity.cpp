@@ -78,7 +78,6 @@ constexpr std::string_view own_agent_help =
 std::vector<Command> node_identity_commands() {
     return {
         {.names = {"node intro create"},
-         .usage = "[options]",
          .summary = "Create an introduction token that lets a new node register",
          .help =
              "The new node's agent reads the token from client/intro_token.jwt under its data_dir.",
@@ -94,13 +93,11 @@ std::vector<Command> node_identity_commands() {
          .summary = "Show the claims of a node's identity",
          .help = own_agent_help,
          .flags = {json_flag, template_flag},
-         .arguments = {0, 1},
          .run = node_identity_get},
         {.names = {"node identity renew"},
          .usage = "[options] [node]",
          .summary = "Renew a node's identity",
          .help = own_agent_help,
-         .arguments = {0, 1},
          .run = node_identity_renew},
     };
 }

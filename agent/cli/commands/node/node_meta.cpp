@@ -92,7 +92,6 @@ std::vector<Command> node_meta_commands() {
              .arguments = {0, 10'000},
              .run = node_meta_apply},
             {.names = {"node meta read"},
-             .usage = "[options]",
              .summary = "Show a node's static and dynamic metadata",
              .flags = {meta_of_node_flag, json_flag, template_flag},
              .run = node_meta_read},

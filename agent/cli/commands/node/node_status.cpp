@@ -257,7 +257,6 @@ std::vector<Command> node_status_commands() {
                    {"filter", true, "list only the results that match this filter expression"},
                    {"per-page", true, "maximum number of results per page"},
                    {"page-token", true, "pagination token that the previous page printed"}},
-         .arguments = {0, 1},
          .run = node_status},
     };
 }

@@ -45,7 +45,6 @@ int node_stop_tasks(const Invocation& invocation) {
 
 std::vector<Command> node_stop_tasks_commands() {
     return {{.names = {"node stop-tasks"},
-             .usage = "[options]",
              .summary = "Stop the tasks on this machine, whose agent has stopped",
              .help = "The systemd unit drover-tasks runs this when the machine shuts down. Each "
                      "task gets its kill_signal and kill_timeout. Sidecars stop after their main "

@@ -120,18 +120,15 @@ std::vector<FlagSpec> autopilot_flags() {
 
 std::vector<Command> operator_autopilot_commands() {
     return {{.names = {"operator autopilot get-config"},
-             .usage = "[options]",
              .summary = "Show the autopilot configuration",
              .flags = {json_flag, template_flag},
              .run = autopilot_get_config},
             {.names = {"operator autopilot set-config"},
-             .usage = "[options]",
              .summary = "Change the autopilot configuration",
              .help = "Only the settings that you pass as options change.",
              .flags = autopilot_flags(),
              .run = autopilot_set_config},
             {.names = {"operator autopilot health"},
-             .usage = "[options]",
              .summary = "Show the health of each server",
              .flags = {json_flag, template_flag},
              .run = autopilot_health}};

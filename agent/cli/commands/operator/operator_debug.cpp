@@ -390,7 +390,6 @@ std::vector<FlagSpec> debug_flags() {
 std::vector<Command> operator_debug_commands() {
     return {
         {.names = {"operator debug", "debug"},
-         .usage = "[options]",
          .summary = "Collect state, logs and metrics of a cluster into an archive",
          .help =
              "The command writes nomad-debug-<time>.tar.gz to the current directory, with the same "

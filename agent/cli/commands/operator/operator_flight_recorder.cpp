@@ -35,7 +35,6 @@ std::vector<Command> operator_flight_recorder_commands() {
              .usage = "[name]",
              .summary = "Create the key pair that encrypts flight recordings",
              .help = "The command writes <name>.pub and <name>.key. The default name is recorder.",
-             .arguments = {0, 1},
              .run = flight_recorder_keygen,
              .uses_api = false}};
 }

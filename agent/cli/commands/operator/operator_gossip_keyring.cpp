@@ -60,13 +60,13 @@ int gossip_remove(const Invocation& invocation) {
 std::vector<Command> operator_gossip_keyring_commands() {
     return {
         {.names = {"operator gossip keyring generate", "operator keygen", "keygen"},
+         .usage = "",
          .summary = "Print a new gossip key",
          .help = "The key is 32 random bytes, encoded in base64. Use the key for server.encrypt or "
                  "with `operator gossip keyring install`.",
          .run = gossip_generate,
          .uses_api = false},
         {.names = {"operator gossip keyring list"},
-         .usage = "[options]",
          .summary = "List the gossip keys of all servers",
          .help = "The agent at -address must be a server. The ACL token needs the agent:write "
                  "permission.",
@@ -84,21 +84,18 @@ std::vector<Command> operator_gossip_keyring_commands() {
              "The servers can decrypt messages with an installed key. To rotate the gossip key, "
              "run `install` and then `use` with the new key, and `remove` with the old key. Every "
              "server must be reachable. Pass - as the key to read it from standard input.",
-         .arguments = {1, 1},
          .run = gossip_install},
         {.names = {"operator gossip keyring use"},
          .usage = "[options] <key>",
          .summary = "Make a gossip key the primary key on all servers",
          .help = "The servers encrypt messages with the primary key. The key must already be "
                  "installed on every server. Pass - as the key to read it from standard input.",
-         .arguments = {1, 1},
          .run = gossip_use},
         {.names = {"operator gossip keyring remove"},
          .usage = "[options] <key>",
          .summary = "Remove a gossip key from all servers",
          .help = "You cannot remove a key that is the primary key of any server. Pass - as the key "
                  "to read it from standard input.",
-         .arguments = {1, 1},
          .run = gossip_remove},
     };
 }

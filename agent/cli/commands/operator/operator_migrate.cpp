@@ -124,10 +124,8 @@ std::vector<Command> operator_migrate_commands() {
                  "argument that ends in .service, is compared with Drover's unit.",
          .exits = exits,
          .flags = {{"snapshot", true, "read this file instead of the running cluster"}, json_flag},
-         .arguments = {0, SIZE_MAX},
          .run = migrate_check},
         {.names = {"operator migrate status"},
-         .usage = "[options]",
          .summary = "Show whether a cluster that has moved can be released",
          .help = "The command simulates the release. It names each allocation that will stop, "
                  "restart, run again or wait, and lists under Ordered what would happen without "
@@ -136,7 +134,6 @@ std::vector<Command> operator_migrate_commands() {
          .flags = {json_flag},
          .run = [](const Invocation& one) { return review_held_cluster(one, false); }},
         {.names = {"operator migrate release"},
-         .usage = "[options]",
          .summary = "Let a cluster that has moved from Nomad schedule",
          .help = "The command refuses while a node has not been taken over, or if a simulation of "
                  "the release stops or repeats work that nothing has ordered. There is no way back "
@@ -145,7 +142,6 @@ std::vector<Command> operator_migrate_commands() {
          .flags = {{"force", false, "release the cluster without these checks"}, json_flag},
          .run = [](const Invocation& one) { return review_held_cluster(one, true); }},
         {.names = {"operator migrate undo"},
-         .usage = "[options]",
          .summary = "Give this machine back to Nomad",
          .help = "Run it before the release, with the agent stopped. It sets Drover's state aside, "
                  "and ends the processes that Drover has started. Adopted tasks keep running. "

@@ -83,14 +83,12 @@ int raft_transfer_leadership(const Invocation& invocation) {
 std::vector<Command> operator_raft_commands() {
     return {
         {.names = {"operator raft list-peers"},
-         .usage = "[options]",
          .summary = "List the servers in the Raft configuration",
          .flags = {{"stale", false,
                     "allow any server to respond, even if the cluster has no leader"},
                    json_flag},
          .run = raft_list_peers},
         {.names = {"operator raft remove-peer"},
-         .usage = "[options]",
          .summary = "Remove a server from the Raft configuration",
          .help = "Identify the server by the ID that `operator raft list-peers` shows, or by its "
                  "address if it uses Raft protocol 2. You can remove a failed server or a running "
@@ -101,14 +99,12 @@ std::vector<Command> operator_raft_commands() {
                     "address of the server to remove, if it uses Raft protocol 2"}},
          .run = raft_remove_peer},
         {.names = {"operator raft state"},
-         .usage = "[options]",
          .summary = "Show a server's Raft log position and the digest of its state",
          .help = "Two servers that applied the same entries show the same digest at the same "
                  "applied index.",
          .flags = {json_flag},
          .run = raft_state},
         {.names = {"operator raft transfer-leadership"},
-         .usage = "[options]",
          .summary = "Transfer Raft leadership to another server",
          .help = "Identify the new leader by the ID or the address that `operator raft list-peers` "
                  "shows.",

@@ -63,7 +63,6 @@ std::vector<Command> operator_raft_recover_commands() {
                  "server also applies peers.json by itself when it starts. Before recovery changes "
                  "anything, it copies server/raft to server/raft.backup-<n>.",
          .flags = {{"dry-run", false, "show what would happen, and change nothing"}},
-         .arguments = {1, 1},
          .run = raft_recover,
          .uses_api = false},
     };

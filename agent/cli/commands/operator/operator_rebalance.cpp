@@ -136,7 +136,6 @@ int operator_rebalance(const Invocation& invocation) {
 
 std::vector<Command> operator_rebalance_commands() {
     return {{.names = {"operator rebalance"},
-             .usage = "[options]",
              .summary = "Plan or carry out moves that restore spreads, make room or empty nodes",
              .help = "Without -apply, it only shows the moves and the gain of each. The servers "
                      "carry them out within each group's disruption budget. Only services without "

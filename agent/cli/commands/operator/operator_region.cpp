@@ -81,7 +81,6 @@ int region_set_authority(const Invocation& invocation) {
 std::vector<Command> operator_region_commands() {
     return {
         {.names = {"operator region status"},
-         .usage = "[options]",
          .summary = "Show all regions, their authority and the lag of replication",
          .help = "The lag is the time since a region last knew that it had all of the authority's "
                  "changes. The figures of other servers are up to three seconds old.",
@@ -95,7 +94,6 @@ std::vector<Command> operator_region_commands() {
                  "authority takes over with what it has. Changes that had not reached it are then "
                  "undone in all regions, including the deletion of tokens.",
          .flags = {{"force", false, "take over without the present authority"}, json_flag},
-         .arguments = {1, 1},
          .run = region_set_authority},
     };
 }

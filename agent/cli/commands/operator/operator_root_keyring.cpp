@@ -84,12 +84,10 @@ int root_keyring_remove(const Invocation& invocation) {
 std::vector<Command> operator_root_keyring_commands() {
     return {
         {.names = {"operator root keyring list"},
-         .usage = "[options]",
          .summary = "List the keys that encrypt variables and sign identities",
          .flags = {verbose_flag, json_flag, template_flag},
          .run = root_keyring_list},
         {.names = {"operator root keyring rotate"},
-         .usage = "[options]",
          .summary = "Rotate the root key",
          .help = "You must pass either -now or -prepublish. Older root keys are still used to "
                  "decrypt variables and to verify identities.",
@@ -108,7 +106,6 @@ std::vector<Command> operator_root_keyring_commands() {
          .flags = {{"force", false,
                     "remove the key even if variables or running tasks still need it; those "
                     "variables are lost"}},
-         .arguments = {1, 1},
          .run = root_keyring_remove},
     };
 }

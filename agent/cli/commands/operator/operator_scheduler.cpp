@@ -172,12 +172,10 @@ int scheduler_set_config(const Invocation& invocation) {
 std::vector<Command> operator_scheduler_commands() {
     return {
         {.names = {"operator scheduler get-config"},
-         .usage = "[options]",
          .summary = "Show the configuration of the scheduler",
          .flags = {json_flag, template_flag},
          .run = scheduler_get_config},
         {.names = {"operator scheduler set-config"},
-         .usage = "[options]",
          .summary = "Change the configuration of the scheduler",
          .help = "Only the settings that you pass as options change. While the evaluation broker "
                  "is paused, the scheduler places and stops no allocations, and evaluations stay "

@@ -76,7 +76,6 @@ std::vector<Command> operator_simulate_commands() {
          json_flag});
     return {
         {.names = {"operator upgrade plan"},
-         .usage = "[options]",
          .summary = "Plan the upgrade to this release, and prove it with the cluster's state",
          .help = "Run the command from the new package. It simulates the upgrade with the engines "
                  "of both releases, and lists the steps and the changed behaviour. It only reads "
@@ -86,7 +85,6 @@ std::vector<Command> operator_simulate_commands() {
          .run = operator_upgrade_plan,
          .error_code = simulation_error},
         {.names = {"operator what-if"},
-         .usage = "[options]",
          .summary = "Simulate failures and changes in a copy of the cluster",
          .help = "All changes happen together. The report shows which jobs lose instances and for "
                  "how long, what no longer fits, and whether the servers keep their quorum. The "

@@ -199,7 +199,6 @@ std::vector<Command> operator_snapshot_commands() {
                     "save the state of the responding server, even if the cluster has no leader"},
                    {"redact", false, "omit the secrets, as `operator snapshot redact` does"},
                    json_flag},
-         .arguments = {0, 1},
          .run = snapshot_save},
         {.names = {"operator snapshot restore"},
          .usage = "[options] <file>",
@@ -212,7 +211,6 @@ std::vector<Command> operator_snapshot_commands() {
          .flags = {{"config", true,
                     "configuration of a Nomad server, for its root keys; repeatable"},
                    json_flag},
-         .arguments = {1, 1},
          .run = snapshot_restore},
         {.names = {"operator snapshot inspect"},
          .usage = "[options] <file>",
@@ -220,13 +218,11 @@ std::vector<Command> operator_snapshot_commands() {
          .help = "The command first verifies all checksums in the file. A server keeps its own "
                  "snapshots in <data_dir>/server/raft/snapshots.",
          .flags = {json_flag},
-         .arguments = {1, 1},
          .run = snapshot_inspect,
          .uses_api = false},
         {.names = {"operator snapshot state"},
          .usage = "<file>",
          .summary = "Print the state in a snapshot file as JSON",
-         .arguments = {1, 1},
          .run = snapshot_state,
          .uses_api = false},
         {.names = {"operator snapshot redact"},
@@ -236,7 +232,6 @@ std::vector<Command> operator_snapshot_commands() {
                  "inspected but not restored, and its variables cannot be decrypted. The secrets "
                  "of ACL tokens, nodes and auth methods are also removed. Job definitions are not "
                  "redacted.",
-         .arguments = {1, 1},
          .run = snapshot_redact,
          .uses_api = false},
     };

@@ -72,14 +72,12 @@ int upgrade_finalize(const Invocation& invocation) {
 std::vector<Command> operator_upgrade_commands() {
     return {
         {.names = {"operator upgrade status"},
-         .usage = "[options]",
          .summary = "Show whether an upgrade can be finalized, and which features it enables",
          .help = "Until you finalize an upgrade, you can roll any server back to the previous "
                  "release without losing data.",
          .flags = {json_flag},
          .run = upgrade_status},
         {.names = {"operator upgrade finalize"},
-         .usage = "[options]",
          .summary = "Finalize an upgrade to enable the new release's features",
          .help = "Finalizing permanently raises the cluster's feature level. Afterwards, a release "
                  "that does not support the new level cannot join the cluster. The command fails "

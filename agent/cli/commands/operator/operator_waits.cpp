@@ -92,7 +92,6 @@ int operator_waits(const Invocation& invocation) {
 
 std::vector<Command> operator_waits_commands() {
     return {{.names = {"operator waits"},
-             .usage = "[options]",
              .summary = "List the work that is held back, and the commands that release it",
              .help = "Each wait says what waits, for what, since when and until when at most. Its "
                      "command ends it at once, and most commands give something up, so read the "

@@ -187,7 +187,6 @@ std::vector<Command> var_lock_commands() {
                        {"backoff", true, "time between attempts (default 1s)"},
                        {"shell", false, "run the command through /bin/sh (default true)"},
                        {"verbose", false, "print progress to standard error"}},
-             .arguments = {2, SIZE_MAX},
              .run = var_lock,
              .runs_another = true}};
 }

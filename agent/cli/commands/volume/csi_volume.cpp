@@ -267,14 +267,12 @@ std::vector<Command> csi_volume_commands() {
          .usage = "[options] <volume>",
          .summary = "Remove an unused CSI volume from the cluster, and keep its data",
          .flags = {{"force", false, "also drop the claims of ended allocations"}, yes_flag},
-         .arguments = {1, 1},
          .run = volume_deregister},
         {.names = {"volume detach"},
          .usage = "[options] <volume> <node>",
          .summary = "End a node's claims on a CSI volume without the node's help",
          .help = "If the plugin has no controller that attaches volumes, nothing stops a task on "
                  "that node from writing. Make sure that the node is off.",
-         .arguments = {2, 2},
          .run = volume_detach},
         {.names = {"volume snapshot create"},
          .usage = "[options] <volume> [name]",
@@ -283,10 +281,8 @@ std::vector<Command> csi_volume_commands() {
                    csi_secret_flag,
                    whole_ids_flag,
                    json_flag},
-         .arguments = {1, 2},
          .run = csi_snapshot_create},
         {.names = {"volume snapshot list"},
-         .usage = "[options]",
          .summary = "List the snapshots of a CSI plugin",
          .flags = {{"plugin", true, "the plugin, if there are several"},
                    {"per-page", true, "snapshots per page (default: 30, at most 500)"},
@@ -299,7 +295,6 @@ std::vector<Command> csi_volume_commands() {
          .usage = "[options] <plugin> <snapshot>",
          .summary = "Delete a snapshot of a CSI volume",
          .flags = {csi_secret_flag},
-         .arguments = {2, 2},
          .run = csi_snapshot_delete}};
 }
 

@@ -241,7 +241,6 @@ std::vector<Command> host_volume_commands() {
          .summary = "Write an example volume file",
          .flags = {{"type", true, "volume type: csi (the default) or host"},
                    {"json", false, "write JSON instead of HCL"}},
-         .arguments = {0, 1},
          .run = volume_init,
          .uses_api = false},
         {.names = {"volume create"},
@@ -250,7 +249,6 @@ std::vector<Command> host_volume_commands() {
          .help = "The command waits until the plugin has created the volume. Use - as the path "
                  "to read from standard input.",
          .flags = put_flags,
-         .arguments = {1, 1},
          .run = [](const Invocation& one) { return put_volume(one, "create", "Created"); }},
         {.names = {"volume register"},
          .usage = "[options] <path>",
@@ -258,7 +256,6 @@ std::vector<Command> host_volume_commands() {
          .help = "A CSI volume needs external_id. A host volume needs node_id and host_path, and "
                  "Drover never deletes that path.",
          .flags = put_flags,
-         .arguments = {1, 1},
          .run = [](const Invocation& one) { return put_volume(one, "register", "Registered"); }},
         {.names = {"volume delete"},
          .usage = "[options] <volume>",
@@ -269,13 +266,11 @@ std::vector<Command> host_volume_commands() {
                    {"secret", true, "a secret for a CSI plugin, as key=value; may be repeated"},
                    {"force", false,
                     "also if the node is down or the plugin fails; the data then stays"}},
-         .arguments = {1, 1},
          .run = volume_delete},
         {.names = {"volume claim delete"},
          .usage = "[options] <claim>",
          .summary = "Let an allocation move away from its sticky volume",
          .flags = {yes_flag, {"y", false, "the same as -yes"}},
-         .arguments = {1, 1},
          .run = volume_claim_delete}};
 }
 

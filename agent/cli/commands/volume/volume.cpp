@@ -132,7 +132,6 @@ std::vector<Command> volume_commands() {
                        json_flag,
                        template_flag,
                        verbose_flag},
-             .arguments = {0, 1},
              .run = volume_status},
             {.names = {"volume claim list"},
              .usage = "[options] [claim]",
@@ -143,7 +142,6 @@ std::vector<Command> volume_commands() {
                        json_flag,
                        template_flag,
                        verbose_flag},
-             .arguments = {0, 1},
              .run = volume_claim_list},
             {.names = {"plugin status"},
              .usage = "[options] [plugin]",
@@ -154,7 +152,6 @@ std::vector<Command> volume_commands() {
                        json_flag,
                        template_flag,
                        verbose_flag},
-             .arguments = {0, 1},
              .run = plugin_status}};
 }
 
