@@ -7,24 +7,15 @@
 #include "agent/cli/input_text.hpp"
 #include "engine/base/base64.hpp"
 #include "engine/base/percent_encoding.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/base/text.hpp"
 #include "engine/schema/json/json_text.hpp"
 
 namespace drover::agent::cli {
 namespace {
 
-// Of a general flag, or else of its variable.
-std::string setting(const Flags& flags, std::string_view flag) {
-    if (const std::string* const told = flags.value(flag)) return *told;
-    const auto spec = std::ranges::find(client_flags(), flag, &FlagSpec::name);
-    const char* const value = std::getenv(std::string{spec->variable}.c_str());
-    return value == nullptr ? std::string{} : std::string{value};
-}
-
-std::string trimmed(std::string text) {
-    while (!text.empty() && (text.back() == '\n' || text.back() == '\r' || text.back() == ' '))
-        text.pop_back();
-    return text;
+std::string without_line_end(std::string_view text) {
+    return std::string{trimmed_right(text, "\n\r ")};
 }
 
 constexpr std::string_view usual_address = "http://127.0.0.1:4646";
@@ -36,19 +27,15 @@ bool has_port(std::string_view address, std::string_view port) {
 
 Result<io::HttpsOptions> https_options(const Flags& flags) {
     io::HttpsOptions https;
-    https.files = {setting(flags, "ca-cert"), setting(flags, "ca-path"),
-                   setting(flags, "client-cert"), setting(flags, "client-key")};
-    https.server_name = setting(flags, "tls-server-name");
-    const std::string skips = setting(flags, "tls-skip-verify");
-    const auto is_one_of = [&](std::initializer_list<std::string_view> words) {
-        return std::ranges::find(words, skips) != words.end();
-    };
-    const bool is_on = is_one_of({"1", "t", "T", "true", "True", "TRUE"});
-    if (!is_on && !is_one_of({"", "0", "f", "F", "false", "False", "FALSE"})) {
+    https.files = {general_setting(flags, "ca-cert"), general_setting(flags, "ca-path"),
+                   general_setting(flags, "client-cert"), general_setting(flags, "client-key")};
+    https.server_name = general_setting(flags, "tls-server-name");
+    const std::string skips = general_setting(flags, "tls-skip-verify");
+    if (!skips.empty() && !parse_truth(skips)) {
         return fail(Errc::invalid_argument,
                     "NOMAD_SKIP_VERIFY \"" + skips + "\": write true or false");
     }
-    https.skips_verification = is_on || flags.on("insecure");
+    https.skips_verification = parse_truth(skips).value_or(false) || flags.on("insecure");
     return https;
 }
 
@@ -91,7 +78,7 @@ tl::unexpected<Error> unanswered(Error error, std::string_view address) {
 tl::unexpected<Error> unexpected(const io::HttpResponse& response) {
     const Errc code = response.status == 404 ? Errc::not_found : Errc::internal;
     std::string message = "Unexpected response code: " + std::to_string(response.status) + " (" +
-                          trimmed(response.body) + ")";
+                          without_line_end(response.body) + ")";
     const std::string* const lacking = io::find_header(response.headers, "X-Drover-Denied");
     if (response.status == 403 && lacking != nullptr) message += ": " + *lacking;
     return fail(code, std::move(message));
@@ -124,7 +111,10 @@ const std::vector<FlagSpec>& client_flags() {
 }
 
 std::string general_setting(const Flags& flags, std::string_view flag) {
-    return setting(flags, flag);
+    if (const std::string* const told = flags.value(flag)) return *told;
+    const auto spec = std::ranges::find(client_flags(), flag, &FlagSpec::name);
+    const char* const value = std::getenv(std::string{spec->variable}.c_str());
+    return value == nullptr ? std::string{} : std::string{value};
 }
 
 // Only a job that an earlier release stored can have a longer name than a header holds. Servers
@@ -136,20 +126,20 @@ std::string segment(const std::string& text) {
 
 Result<ApiClient> ApiClient::create(const Flags& flags, Duration silence) {
     ApiClient client;
-    client.address_ = setting(flags, "address");
+    client.address_ = general_setting(flags, "address");
     if (client.address_.empty()) client.address_ = usual_address;
-    client.region_ = setting(flags, "region");
-    client.namespace_ = setting(flags, "namespace");
+    client.region_ = general_setting(flags, "region");
+    client.namespace_ = general_setting(flags, "namespace");
     io::HttpClientOptions options;
     options.address = client.address_;
     auto https = https_options(flags);
     if (!https) return tl::unexpected{https.error()};
     options.https = std::move(*https);
     // A token that comes from a file may bring the end of its line along.
-    const std::string token = trimmed(setting(flags, "token"));
+    const std::string token = without_line_end(general_setting(flags, "token"));
     if (!token.empty()) options.headers.emplace_back("X-Nomad-Token", token);
     if (const char* const user = std::getenv("NOMAD_HTTP_AUTH"); user != nullptr && *user != '\0') {
-        std::string pair = trimmed(user);
+        std::string pair = without_line_end(user);
         if (pair.find(':') == std::string::npos) pair += ':';
         options.headers.emplace_back("Authorization", "Basic " + base64_encoded(pair));
     }
@@ -265,6 +255,15 @@ Result<std::unique_ptr<io::WebSocketClient>> ApiClient::web_socket(const std::st
     if (!answer) return unanswered(answer.error(), address_);
     if (!answer->client) return unexpected(answer->refusal);
     return std::move(answer->client);
+}
+
+Result<std::string> ApiClient::download(const std::string& path, const Parameters& parameters) {
+    std::string bytes;
+    const auto done = stream(path, parameters, [&](std::string_view piece) {
+        bytes += piece;
+        return true;
+    });
+    return done.map([&] { return std::move(bytes); });
 }
 
 Result<void> ApiClient::stream(const std::string& path, const Parameters& parameters,

@@ -50,6 +50,8 @@ public:
                                        const schema::JsonValue& body = {});
     // A body that is no JSON.
     [[nodiscard]] Result<Reply> put_file(const std::string& path, std::string bytes);
+    [[nodiscard]] Result<std::string> download(const std::string& path,
+                                               const Parameters& parameters = {});
     // A body that comes piece by piece, until the receiver returns false or it ends.
     [[nodiscard]] Result<void> stream(const std::string& path, const Parameters& parameters,
                                       const io::HttpClient::Receiver& receiver);
@@ -82,5 +84,8 @@ private:
 
 // Escapes one segment of a path.
 [[nodiscard]] std::string segment(const std::string& text);
+[[nodiscard]] inline std::string job_path(const std::string& id) {
+    return "/v1/job/" + segment(id);
+}
 
 }  // namespace drover::agent::cli

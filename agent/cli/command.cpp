@@ -130,13 +130,15 @@ int run(const Command& command, const std::vector<std::string>& arguments) {
                                         ? "takes no arguments"
                                         : "takes " + std::string{command.usage});
     }
-    if (!command.uses_api) return command.run({*flags, nullptr});
+    if (!command.uses_api)
+        return reporting_errors(command.error_code, [&] { return command.run({*flags, nullptr}); });
     auto api = ApiClient::create(*flags);
     if (!api)
         return report_error("Error initializing client: " + api.error().message,
                             command.error_code);
     warn_of_idle_settings(*flags, api->address());
-    const int code = command.run({*flags, &*api});
+    const int code =
+        reporting_errors(command.error_code, [&] { return command.run({*flags, &*api}); });
     if (code != command.error_code && std::ranges::count(known, "ui", &FlagSpec::name) != 0)
         offer_web_ui(command, {*flags, &*api});
     return code;
@@ -199,6 +201,14 @@ int run_command_line(const std::vector<std::string>& arguments) {
 int report_error(const std::string& message, int code) {
     std::cerr << message << "\n";
     return code;
+}
+
+int reporting_errors(int error_code, const std::function<int()>& action) {
+    try {
+        return action();
+    } catch (const CommandError& error) {
+        return report_error(error.message, error_code);
+    }
 }
 
 bool confirms(const Invocation& invocation, const std::string& question) {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "agent/cli/api_client.hpp"
+#include "agent/cli/command_error.hpp"
 #include "agent/cli/flags.hpp"
 
 namespace drover::agent::cli {
@@ -38,7 +39,7 @@ struct Command {
     int (*run)(const Invocation&);
     bool uses_api = true;
     bool runs_another = false;  // what follows the first argument is another program's
-    int error_code = 1;  // for usage errors
+    int error_code = 1;         // for usage errors and a CommandError
 };
 
 // The first word of commands: "job" of "job run" and "job status".
@@ -71,6 +72,8 @@ int run_named(std::string_view name, const Invocation& invocation);
 
 // "Error …" to standard error; returns the code.
 int report_error(const std::string& message, int code = 1);
+// Returns the exit code of `action`, or prints its CommandError and returns `error_code`.
+int reporting_errors(int error_code, const std::function<int()>& action);
 // Asks on the terminal, unless -yes says it already.
 [[nodiscard]] bool confirms(const Invocation& invocation, const std::string& question);
 // Writes a new file, says so, and returns the exit code.

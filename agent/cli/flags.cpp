@@ -1,7 +1,6 @@
 #include "agent/cli/flags.hpp"
 
 #include <algorithm>
-#include <charconv>
 
 #include "engine/base/duration.hpp"
 #include "engine/base/near.hpp"
@@ -33,6 +32,27 @@ bool is_falsehood(const std::string& text) {
 }
 
 }  // namespace
+
+std::optional<std::int64_t> parse_count(std::string_view text) {
+    const auto number = parse_number<std::int64_t>(text);
+    return number >= 0 ? number : std::nullopt;
+}
+
+std::optional<bool> parse_truth(std::string_view text) {
+    for (const std::string_view yes : {"1", "t", "T", "true", "TRUE", "True"}) {
+        if (text == yes) return true;
+    }
+    for (const std::string_view no : {"0", "f", "F", "false", "FALSE", "False"}) {
+        if (text == no) return false;
+    }
+    return std::nullopt;
+}
+
+std::vector<FlagSpec> joined_flags(std::vector<FlagSpec> first,
+                                   const std::vector<FlagSpec>& second) {
+    first.insert(first.end(), second.begin(), second.end());
+    return first;
+}
 
 std::size_t own_arguments(const std::vector<FlagSpec>& known,
                           const std::vector<std::string>& arguments) {
@@ -106,10 +126,7 @@ std::string Flags::value_or(std::string_view name, std::string_view absent) cons
 Result<std::int64_t> Flags::count(std::string_view name, std::int64_t absent) const {
     const std::string* const told = value(name);
     if (told == nullptr) return absent;
-    std::int64_t read = 0;
-    const char* const end = told->data() + told->size();
-    const auto [stop, error] = std::from_chars(told->data(), end, read);
-    if (error == std::errc{} && stop == end && read >= 0) return read;
+    if (const auto read = parse_count(*told)) return *read;
     return fail(Errc::invalid_argument,
                 "-" + std::string{name} + "=\"" + *told + "\": write a number, 0 or more");
 }
@@ -133,6 +150,15 @@ std::vector<std::string> split_at_commas(const std::vector<std::string>& values)
         }
     }
     return words;
+}
+
+std::vector<std::pair<std::string, std::string>> Flags::renamed(
+    std::initializer_list<std::pair<const char*, const char*>> names) const {
+    std::vector<std::pair<std::string, std::string>> given;
+    for (const auto& [flag, name] : names) {
+        if (const std::string* const told = value(flag)) given.emplace_back(name, *told);
+    }
+    return given;
 }
 
 std::vector<std::string> Flags::values(std::string_view name) const {

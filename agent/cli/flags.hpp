@@ -2,10 +2,12 @@
 // =false. Flags may stand before or after positional arguments; "--" ends them.
 #pragma once
 
+#include <charconv>
 #include <map>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "engine/base/result.hpp"
@@ -28,6 +30,22 @@ struct FlagSpec {
 // "a, b" and "c" are three words. Empty ones are left out.
 [[nodiscard]] std::vector<std::string> split_at_commas(const std::vector<std::string>& values);
 
+// Returns nothing unless all of the text is a decimal number that fits.
+template <class Number>
+[[nodiscard]] std::optional<Number> parse_number(std::string_view text) {
+    Number number{};
+    const auto [stop, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+    if (error != std::errc{} || stop != text.data() + text.size()) return std::nullopt;
+    return number;
+}
+// The same for a number that is 0 or more.
+[[nodiscard]] std::optional<std::int64_t> parse_count(std::string_view text);
+// Takes the words of Go's strconv.ParseBool.
+[[nodiscard]] std::optional<bool> parse_truth(std::string_view text);
+
+[[nodiscard]] std::vector<FlagSpec> joined_flags(std::vector<FlagSpec> first,
+                                                 const std::vector<FlagSpec>& second);
+
 class Flags {
 public:
     // Errors name the flag and, where one is close, what was probably meant.
@@ -42,6 +60,10 @@ public:
     [[nodiscard]] Result<std::int64_t> count(std::string_view name, std::int64_t absent) const;
     [[nodiscard]] Result<Duration> duration(std::string_view name, Duration absent) const;
     [[nodiscard]] std::vector<std::string> values(std::string_view name) const;
+    // Takes pairs of a flag and its name in the API. Returns that name and the value of each flag
+    // that is given.
+    [[nodiscard]] std::vector<std::pair<std::string, std::string>> renamed(
+        std::initializer_list<std::pair<const char*, const char*>> names) const;
     [[nodiscard]] const std::vector<std::string>& positional() const { return positional_; }
 
 private:

@@ -41,114 +41,96 @@ std::string allocation_rows(const JsonValue& allocations, bool verbose) {
     return columns(rows);
 }
 
-std::optional<JsonValue> find_by_prefix(const Invocation& invocation, const std::string& list,
-                                        const std::string& one, const std::string& what,
-                                        const std::string& prefix) {
-    const auto listed = invocation.api->get(list, {{"prefix", prefix}, {"namespace", "*"}});
-    if (!listed) {
-        report_error("Error querying " + what + ": " + listed.error().message);
-        return std::nullopt;
-    }
-    if (listed->json.array() == nullptr || listed->json.array()->empty()) {
-        report_error("No " + what + "(s) with prefix or id \"" + prefix + "\" found");
-        return std::nullopt;
-    }
-    if (listed->json.array()->size() > 1) {
+JsonValue find_by_prefix(const Invocation& invocation, const std::string& list,
+                         const std::string& one, const std::string& what,
+                         const std::string& prefix) {
+    const std::string querying = "Error querying " + what;
+    const Reply listed =
+        or_fail(invocation.api->get(list, {{"prefix", prefix}, {"namespace", "*"}}), querying);
+    const JsonValue::Array& matches = elements(listed.json);
+    if (matches.empty())
+        throw CommandError{"No " + what + "(s) with prefix or id \"" + prefix + "\" found"};
+    if (matches.size() > 1) {
         std::string ids;
-        for (const auto& found : *listed->json.array())
+        for (const auto& found : matches)
             ids += "\n" + on_one_line(text(found, "ID") + "  " + text(found, "Name"));
-        report_error("Prefix matched multiple " + what + "s\n" + ids);
-        return std::nullopt;
+        throw CommandError{"Prefix matched multiple " + what + "s\n" + ids};
     }
-    auto whole = invocation.api->get(one + text(listed->json.array()->front(), "ID"));
-    if (whole) return std::move(whole->json);
-    report_error("Error querying " + what + ": " + whole.error().message);
-    return std::nullopt;
+    return or_fail(invocation.api->get(one + text(matches.front(), "ID")), querying).json;
 }
 
-std::optional<JsonValue> find_job(const Invocation& invocation, const std::string& id) {
-    auto reply = invocation.api->get("/v1/job/" + segment(id));
-    if (reply) return std::move(reply->json);
-    if (reply.error().code != Errc::not_found) {
-        report_error("Error querying job: " + reply.error().message);
-        return std::nullopt;
-    }
-    const auto listed = invocation.api->list("/v1/jobs", {{"prefix", id}});
-    if (!listed) {
-        report_error("Error querying jobs: " + listed.error().message);
-        return std::nullopt;
-    }
-    if (listed->json.array() == nullptr || listed->json.array()->empty()) {
-        report_error("No job(s) with prefix or ID \"" + id + "\" found");
-        return std::nullopt;
-    }
-    if (listed->json.array()->size() > 1) {
+JsonValue find_job(const Invocation& invocation, const std::string& id) {
+    auto exact = invocation.api->get(job_path(id));
+    if (exact || exact.error().code != Errc::not_found)
+        return or_fail(std::move(exact), "Error querying job").json;
+    const Reply listed =
+        or_fail(invocation.api->list("/v1/jobs", {{"prefix", id}}), "Error querying jobs");
+    const JsonValue::Array& matches = elements(listed.json);
+    if (matches.empty()) throw CommandError{"No job(s) with prefix or ID \"" + id + "\" found"};
+    if (matches.size() > 1) {
         std::vector<Row> rows{{"ID", "Type", "Priority", "Status"}};
-        for (const auto& job : *listed->json.array()) {
+        for (const auto& job : matches) {
             rows.push_back({text(job, "ID"), text(job, "Type"),
                             std::to_string(integer(job, "Priority")), text(job, "Status")});
         }
-        report_error("Prefix matched multiple jobs\n\n" + columns(rows));
-        return std::nullopt;
+        throw CommandError{"Prefix matched multiple jobs\n\n" + columns(rows)};
     }
-    auto whole =
-        invocation.api->get("/v1/job/" + segment(text(listed->json.array()->front(), "ID")));
-    if (whole) return std::move(whole->json);
-    report_error("Error querying job: " + whole.error().message);
-    return std::nullopt;
+    const std::string path = job_path(text(matches.front(), "ID"));
+    return or_fail(invocation.api->get(path), "Error querying job").json;
 }
 
-std::optional<JsonValue> find_by_name(const Invocation& invocation, const std::string& list,
-                                      const std::string& one, const std::string& what,
-                                      const std::string& name) {
+JsonValue find_by_name(const Invocation& invocation, const std::string& list,
+                       const std::string& one, const std::string& what, const std::string& name) {
     auto exact = invocation.api->get(one + segment(name));
-    if (exact) return std::move(exact->json);
-    if (exact.error().code != Errc::not_found) {
-        report_error("Error querying " + what + ": " + exact.error().message);
-        return std::nullopt;
-    }
+    if (exact || exact.error().code != Errc::not_found)
+        return or_fail(std::move(exact), "Error querying " + what).json;
     auto listed = invocation.api->get(list, {{"prefix", name}});
-    if (!listed || elements(listed->json).empty()) {
-        report_error("No " + what + " with name or prefix \"" + name + "\" found");
-        return std::nullopt;
-    }
+    if (!listed || elements(listed->json).empty())
+        throw CommandError{"No " + what + " with name or prefix \"" + name + "\" found"};
     if (elements(listed->json).size() == 1) return elements(listed->json).front();
     std::string names;
     for (const auto& found : elements(listed->json))
         names += "\n" + on_one_line(text(found, "Name"));
-    report_error("Prefix matched multiple " + what + "s\n" + names);
-    return std::nullopt;
+    throw CommandError{"Prefix matched multiple " + what + "s\n" + names};
 }
 
-bool add_node_parameter(const Invocation& invocation, Parameters& parameters) {
+JsonValue node_by_prefix(const Invocation& invocation, const std::string& prefix) {
+    return find_by_prefix(invocation, "/v1/nodes", "/v1/node/", "node", prefix);
+}
+
+std::string own_node_id(ApiClient& api) {
+    const Reply self = or_fail(api.get("/v1/agent/self"), "Error querying agent");
+    std::string id = text(at(at(self.json, "stats"), "client"), "node_id");
+    if (id.empty()) throw CommandError{"The agent at " + api.address() + " is not a client"};
+    return id;
+}
+
+void add_node_parameter(const Invocation& invocation, Parameters& parameters) {
     constexpr std::size_t whole_size = 36;  // needs no look-up, which a token may not allow
     std::string id = invocation.flags.value_or("node-id", "");
-    if (id.empty()) return true;
-    if (id.size() != whole_size) {
-        const auto node = find_by_prefix(invocation, "/v1/nodes", "/v1/node/", "node", id);
-        if (!node) return false;
-        id = text(*node, "ID");
-    }
+    if (id.empty()) return;
+    if (id.size() != whole_size) id = text(node_by_prefix(invocation, id), "ID");
     parameters.emplace_back("node_id", id);
-    return true;
+}
+
+JsonValue::Object meta_of(const Flags& flags) {
+    JsonValue::Object meta;
+    for (const std::string& pair : flags.values("meta")) {
+        const std::size_t equals = pair.find('=');
+        if (equals == 0 || equals == std::string::npos)
+            throw CommandError{"-meta \"" + pair + "\" is not key=value"};
+        meta.emplace_back(pair.substr(0, equals), pair.substr(equals + 1));
+    }
+    return meta;
 }
 
 std::string meta_text(const JsonValue& json) {
-    std::vector<std::pair<std::string, std::string>> pairs;
-    for (const auto& [key, value] : object(json, "Meta")) {
-        pairs.emplace_back(key, value.text() == nullptr ? "" : *value.text());
-    }
-    return pairs.empty() ? "No metadata\n" : key_values(pairs);
+    return object(json, "Meta").empty() ? "No metadata\n" : members_text(json, "Meta");
 }
 
 Parameters paging(const Flags& flags) {
-    Parameters parameters;
-    for (const auto& [flag, parameter] :
-         {std::pair{"filter", "filter"}, std::pair{"per-page", "per_page"},
-          std::pair{"page-token", "next_token"}}) {
-        if (const auto* told = flags.value(flag)) parameters.emplace_back(parameter, *told);
-    }
-    return parameters;
+    return flags.renamed(
+        {{"filter", "filter"}, {"per-page", "per_page"}, {"page-token", "next_token"}});
 }
 
 int tell_next_page(const Reply& reply) {

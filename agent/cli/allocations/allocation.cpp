@@ -10,46 +10,39 @@ namespace drover::agent::cli {
 
 using schema::JsonValue;
 
-std::optional<JsonValue> find_allocation(const Invocation& invocation, const std::string& id,
-                                         const std::string& for_job) {
+JsonValue find_allocation(const Invocation& invocation, const std::string& id,
+                          const std::string& for_job) {
     if (id.find_first_not_of("0123456789abcdefABCDEF-") != std::string::npos) {
-        report_error("\"" + id + "\" is not the id of an allocation. For a job: `drover " +
-                     for_job + " " + id + "`");
-        return std::nullopt;
+        throw CommandError{"\"" + id + "\" is not the id of an allocation. For a job: `drover " +
+                           for_job + " " + id + "`"};
     }
     return find_by_prefix(invocation, "/v1/allocations", "/v1/allocation/", "allocation", id);
 }
 
-std::optional<JsonValue> meant_allocation(const Invocation& invocation,
-                                          const std::string& command) {
+JsonValue meant_allocation(const Invocation& invocation, const std::string& command) {
     const std::string& given = invocation.arguments()[0];
     const std::string* const group = invocation.flags.value("group");
     if (!invocation.flags.on("job")) {
         auto found = find_allocation(invocation, given, command + " -job");
-        if (!found || group == nullptr || text(*found, "TaskGroup") == *group) return found;
-        report_error("Allocation \"" + given + "\" belongs to group \"" +
-                     text(*found, "TaskGroup") + "\", not to \"" + *group + "\"; leave -group out");
-        return std::nullopt;
+        if (group == nullptr || text(found, "TaskGroup") == *group) return found;
+        throw CommandError{"Allocation \"" + given + "\" belongs to group \"" +
+                           text(found, "TaskGroup") + "\", not to \"" + *group +
+                           "\"; leave -group out"};
     }
-    const auto job = find_job(invocation, given);
-    if (!job) return std::nullopt;
-    const auto reply = invocation.api->get("/v1/job/" + segment(text(*job, "ID")) + "/allocations");
-    if (!reply) {
-        report_error("Error retrieving allocations: " + reply.error().message);
-        return std::nullopt;
-    }
+    const JsonValue job = find_job(invocation, given);
+    const Reply reply = or_fail(invocation.api->get(job_path(text(job, "ID")) + "/allocations"),
+                                "Error retrieving allocations");
     const auto rank = [](const JsonValue& one) {
         return std::pair{text(one, "ClientStatus") == "running", integer(one, "CreateIndex")};
     };
-    JsonValue::Array all = elements(reply->json);
+    JsonValue::Array all = elements(reply.json);
     if (group != nullptr)
         std::erase_if(all, [&](const JsonValue& one) { return text(one, "TaskGroup") != *group; });
     const auto best = std::ranges::max_element(all, {}, rank);
     if (best != all.end()) return find_allocation(invocation, text(*best, "ID"));
-    report_error("Job \"" + given + "\" has no allocations" +
-                 (group != nullptr ? " of group \"" + *group + "\"" : "") +
-                 "; `drover job status " + given + "` says why");
-    return std::nullopt;
+    throw CommandError{"Job \"" + given + "\" has no allocations" +
+                       (group != nullptr ? " of group \"" + *group + "\"" : "") +
+                       "; `drover job status " + given + "` says why"};
 }
 
 std::string meant_task(const std::string& named, const JsonValue& allocation) {
@@ -58,11 +51,10 @@ std::string meant_task(const std::string& named, const JsonValue& allocation) {
     if (tasks.size() == 1) return tasks.front().first;
     std::string names;
     for (const auto& [task, state] : tasks) names += "\n  " + task;
-    report_error(tasks.empty() ? "The allocation has no tasks yet"
-                               : "Allocation \"" + text(allocation, "ID").substr(0, 8) +
-                                     "\" is running the following tasks:\n" + names +
-                                     "\n\nPlease specify the task.");
-    return {};
+    throw CommandError{tasks.empty() ? "The allocation has no tasks yet"
+                                     : "Allocation \"" + text(allocation, "ID").substr(0, 8) +
+                                           "\" is running the following tasks:\n" + names +
+                                           "\n\nPlease specify the task."};
 }
 
 }  // namespace drover::agent::cli

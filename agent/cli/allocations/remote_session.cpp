@@ -25,13 +25,14 @@ public:
           escapes_{options.tty && os::is_terminal(STDIN_FILENO) ? options.escape : std::nullopt} {}
 
     int run(ApiClient& api, const std::string& path, const Parameters& parameters) {
-        auto opened = api.web_socket(
-            path, parameters,
-            {[this](std::string message) { tell([&] { message_ = std::move(message); }); },
-             [this] { tell([&] { has_room_ = true; }); },
-             [this](io::WebSocketEnd end) { tell([&] { end_ = std::move(end); }); }});
-        if (!opened) return report_error("Failed to run the command: " + opened.error().message);
-        socket_ = &(*opened)->socket();
+        auto opened = or_fail(
+            api.web_socket(
+                path, parameters,
+                {[this](std::string message) { tell([&] { message_ = std::move(message); }); },
+                 [this] { tell([&] { has_room_ = true; }); },
+                 [this](io::WebSocketEnd end) { tell([&] { end_ = std::move(end); }); }}),
+            "Failed to run the command");
+        socket_ = &opened->socket();
         os::InputWatch watch{options_.tty};
         auto raw = options_.tty ? os::enter_raw_mode() : nullptr;
         std::thread input{[&] { send_input(watch); }};
@@ -39,7 +40,7 @@ public:
         watch.stop();
         changed_.notify_all();
         input.join();
-        opened->reset();
+        opened.reset();
         raw.reset();
         return verdict(api.address());
     }
@@ -166,7 +167,7 @@ const std::vector<FlagSpec>& session_flags() {
     return flags;
 }
 
-std::optional<SessionOptions> session_options(const Flags& flags) {
+SessionOptions session_options(const Flags& flags) {
     SessionOptions options;
     options.interactive = flags.on("i", true);
     const bool at_terminal = os::is_terminal(STDIN_FILENO) && os::is_terminal(STDOUT_FILENO);
@@ -177,8 +178,7 @@ std::optional<SessionOptions> session_options(const Flags& flags) {
     } else if (escape->size() == 1) {
         options.escape = escape->front();
     } else if (*escape != "none") {
-        report_error("-e takes one character or none, not \"" + *escape + "\"");
-        return std::nullopt;
+        throw CommandError{"-e takes one character or none, not \"" + *escape + "\""};
     }
     return options;
 }

@@ -15,8 +15,8 @@ struct SessionOptions {
     std::optional<char> escape;
 };
 
-// Reads the flags -i, -t and -e. Prints an error and returns nullopt if a value is invalid.
-[[nodiscard]] std::optional<SessionOptions> session_options(const Flags& flags);
+// Reads the flags -i, -t and -e.
+[[nodiscard]] SessionOptions session_options(const Flags& flags);
 [[nodiscard]] const std::vector<FlagSpec>& session_flags();
 
 // Runs the session until the command exits. Returns the command's exit code, or 1 if the command

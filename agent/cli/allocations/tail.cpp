@@ -1,7 +1,5 @@
 #include "agent/cli/allocations/tail.hpp"
 
-#include <charconv>
-
 namespace drover::agent::cli {
 namespace {
 
@@ -11,10 +9,7 @@ constexpr std::int64_t window_bytes_max = std::int64_t{128} << 20;
 Result<std::int64_t> count_in(const Flags& flags, const char* flag, std::int64_t absent) {
     const std::string* const given = flags.value(flag);
     if (given == nullptr) return absent;
-    std::int64_t count = 0;
-    const char* const end = given->data() + given->size();
-    const auto [stop, error] = std::from_chars(given->data(), end, count);
-    if (error == std::errc{} && stop == end && count >= 0) return count;
+    if (const auto count = parse_count(*given)) return *count;
     return fail(Errc::invalid_argument,
                 std::string{"-"} + flag + " must be a number of 0 or more, not \"" + *given + "\"");
 }

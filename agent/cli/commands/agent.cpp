@@ -4,7 +4,6 @@
 #include <atomic>
 #include <cstdlib>
 #include <iostream>
-#include <sstream>
 #include <thread>
 
 #include "agent/cli/agent_key_flags.hpp"
@@ -21,6 +20,7 @@
 #include "agent/migration/undo.hpp"
 #include "drivers/shared/plugin/config.hpp"
 #include "engine/base/duration.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/hcl/value.hpp"
 #include "io/os/path.hpp"
 #include "io/os/process.hpp"
@@ -73,10 +73,8 @@ Result<void> apply_join_flags(Config& config, const Flags& flags) {
     take_list(flags, "join", join.start);
     take_list(flags, "retry-join", join.retry);
     for (const std::string& given : flags.values("servers")) {
-        std::istringstream addresses{given};
-        for (std::string one; std::getline(addresses, one, ',');) {
-            if (!one.empty()) config.client.servers.push_back(one);
-        }
+        for (const std::string_view one : split(given, ',', EmptyParts::skip))
+            config.client.servers.emplace_back(one);
     }
     if (auto taken = take_duration(flags, "retry-interval", join.retry_interval); !taken)
         return taken;
@@ -163,8 +161,7 @@ void print_banner(const Agent& agent) {
             "; RPC: " + addresses.rpc.listen.front() + "; Serf: " + addresses.serf.listen.front();
         given += "; RPC: " + addresses.rpc.advertised + "; Serf: " + addresses.serf.advertised;
     }
-    std::string files;
-    for (const auto& file : config.files) files += (files.empty() ? "" : ", ") + file;
+    const std::string files = joined(config.files, ", ");
     std::cout << "==> Loaded configuration from " << (files.empty() ? "no files" : files) << "\n"
               << "==> Drover agent configuration:\n\n"
               << key_values(

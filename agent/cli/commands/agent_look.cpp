@@ -23,16 +23,15 @@ JsonValue::Object by_name(JsonValue::Object members) {
 }
 
 int agent_info(const Invocation& invocation) {
-    const auto self = invocation.api->get("/v1/agent/self");
-    if (!self) return report_error("Error querying agent info: " + self.error().message);
+    const Reply self = or_fail(invocation.api->get("/v1/agent/self"), "Error querying agent info");
     // Templates written for Nomad use the field names of Nomad's Go client.
-    const JsonValue for_templates = JsonValue::Object{{"Config", at(self->json, "config")},
-                                                      {"Member", at(self->json, "member")},
-                                                      {"Stats", at(self->json, "stats")}};
+    const JsonValue for_templates = JsonValue::Object{{"Config", at(self.json, "config")},
+                                                      {"Member", at(self.json, "member")},
+                                                      {"Stats", at(self.json, "stats")}};
     const bool is_template = invocation.flags.value("t") != nullptr;
-    if (const auto code = print_as_asked(invocation, is_template ? for_templates : self->json))
+    if (const auto code = print_as_asked(invocation, is_template ? for_templates : self.json))
         return *code;
-    for (const auto& [part, facts] : by_name(object(self->json, "stats"))) {
+    for (const auto& [part, facts] : by_name(object(self.json, "stats"))) {
         std::cout << part << "\n";
         if (facts.object() == nullptr) continue;
         for (const auto& [name, value] : by_name(*facts.object())) {
@@ -64,20 +63,18 @@ int check_client(const JsonValue& client, std::int64_t servers_min) {
 }
 
 int check_agent(const Invocation& invocation) {
-    const auto peers_min = invocation.flags.count("min-peers", 0);
-    const auto servers_min = invocation.flags.count("min-servers", 1);
-    if (!peers_min || !servers_min)
-        return report_error((peers_min ? servers_min : peers_min).error().message);
+    const std::int64_t peers_min = or_fail(invocation.flags.count("min-peers", 0));
+    const std::int64_t servers_min = or_fail(invocation.flags.count("min-servers", 1));
     const auto self = invocation.api->get("/v1/agent/self");
     if (!self) return report_error("Error querying agent info: " + self.error().message, critical);
     const JsonValue& stats = at(self->json, "stats");
-    if (at(stats, "nomad").is_null()) return check_client(at(stats, "client"), *servers_min);
+    if (at(stats, "nomad").is_null()) return check_client(at(stats, "client"), servers_min);
     const auto peers = invocation.api->get("/v1/status/peers", {{"stale", "true"}});
     if (!peers) return report_error("Error querying peers: " + peers.error().message, critical);
     const std::int64_t count = std::max<std::int64_t>(std::ssize(elements(peers->json)) - 1, 0);
-    if (count >= *peers_min) return 0;
+    if (count >= peers_min) return 0;
     return report_error("The server has " + std::to_string(count) + " peers, fewer than " +
-                            std::to_string(*peers_min),
+                            std::to_string(peers_min),
                         critical);
 }
 
@@ -88,15 +85,14 @@ int print_log(const Invocation& invocation, const std::string& path, Parameters 
     const Flags& flags = invocation.flags;
     if (flags.value("node-id") != nullptr && flags.value("server-id") != nullptr)
         return report_error("-node-id and -server-id exclude each other: leave one of them out");
-    if (!add_node_parameter(invocation, parameters)) return 1;
+    add_node_parameter(invocation, parameters);
     for (std::string name : passed_on) {
         const std::string* const value = flags.value(name);
         std::ranges::replace(name, '-', '_');
         if (value != nullptr) parameters.emplace_back(name, *value);
     }
     const auto done = stream_objects(*invocation.api, path, parameters, [](const JsonValue& frame) {
-        raw_output() << frame_data(frame) << std::flush;
-        return raw_output().good();
+        return write_chunk(frame_data(frame));
     });
     return done ? 0 : report_error("Error monitoring logs: " + done.error().message);
 }
@@ -125,11 +121,10 @@ int follow_events(const Invocation& invocation) {
     const Flags& flags = invocation.flags;
     if (flags.on("json") && flags.value("t") != nullptr)
         return report_error("-json and -t exclude each other; leave one of them out");
-    const auto index = flags.count("index", 0), wanted = flags.count("n", INT64_MAX);
-    if (!index || !wanted) return report_error((index ? wanted : index).error().message);
-    Parameters parameters{{"index", std::to_string(*index)}};
+    const std::int64_t index = or_fail(flags.count("index", 0));
+    std::int64_t left = or_fail(flags.count("n", INT64_MAX));
+    Parameters parameters{{"index", std::to_string(index)}};
     for (const std::string& topic : flags.values("topic")) parameters.emplace_back("topic", topic);
-    std::int64_t left = *wanted;
     std::string problem;
     const auto done = stream_objects(*invocation.api, "/v1/event/stream", parameters,
                                      [&](const JsonValue& message) {

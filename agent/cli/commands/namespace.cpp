@@ -20,7 +20,7 @@ using schema::JsonValue;
 constexpr const char* list_path = "/v1/namespaces";
 constexpr const char* one_path = "/v1/namespace/";
 
-std::optional<JsonValue> find_namespace(const Invocation& invocation) {
+JsonValue find_namespace(const Invocation& invocation) {
     return find_by_name(invocation, list_path, one_path, "namespace", invocation.arguments()[0]);
 }
 
@@ -30,23 +30,20 @@ bool is_file(const std::string& input) {
 }
 
 // What the file says, all of it.
-Result<JsonValue> described(const Invocation& invocation, const std::string& path) {
-    auto contents = read_source(path);
-    if (!contents) return tl::unexpected{contents.error()};
+JsonValue described(const Invocation& invocation, const std::string& path) {
+    std::string contents = or_fail(read_source(path));
     std::vector<std::string> idle;
     const auto wanted =
-        read_namespace({path, std::move(*contents), invocation.flags.on("json")}, idle);
-    if (!wanted) return tl::unexpected{wanted.error()};
+        or_fail(read_namespace({path, std::move(contents), invocation.flags.on("json")}, idle));
     report_idle(idle);
-    return namespace_to_json(*wanted);
+    return namespace_to_json(wanted);
 }
 
 // What stands, changed by the flags; a new one where nothing stands.
-Result<JsonValue> changed(const Invocation& invocation, const std::string& name) {
+JsonValue changed(const Invocation& invocation, const std::string& name) {
     const auto standing = invocation.api->get(one_path + segment(name));
-    if (!standing && standing.error().code != Errc::not_found) {
-        return tl::unexpected{standing.error()};
-    }
+    if (!standing && standing.error().code != Errc::not_found)
+        throw CommandError{standing.error().message};
     JsonValue wanted = standing ? standing->json : JsonValue{JsonValue::Object{{"Name", name}}};
     if (const auto* description = invocation.flags.value("description")) {
         wanted.set("Description", *description);
@@ -56,44 +53,38 @@ Result<JsonValue> changed(const Invocation& invocation, const std::string& name)
 }
 
 std::string joined(const JsonValue& json, std::string_view name, const char* none) {
-    std::string all;
-    for (const auto& one : list(json, name)) {
-        if (one.text() != nullptr) all += (all.empty() ? "" : ", ") + *one.text();
-    }
+    const std::string all = list_text(json, name, ", ");
     return all.empty() ? none : all;
 }
 
 int namespace_apply(const Invocation& invocation) {
     const std::string& input = invocation.arguments()[0];
-    const auto wanted = is_file(input) ? described(invocation, input) : changed(invocation, input);
-    if (!wanted) return report_error("Error reading the namespace: " + wanted.error().message);
-    const auto reply = invocation.api->put("/v1/namespace", *wanted);
-    if (!reply) return report_error("Error applying namespace: " + reply.error().message);
-    std::cout << "Namespace \"" << text(*wanted, "Name") << "\" is as described\n";
+    const JsonValue wanted = in_context("Error reading the namespace", [&] {
+        return is_file(input) ? described(invocation, input) : changed(invocation, input);
+    });
+    or_fail(invocation.api->put("/v1/namespace", wanted), "Error applying namespace");
+    std::cout << "Namespace \"" << text(wanted, "Name") << "\" is as described\n";
     return 0;
 }
 
 int namespace_delete(const Invocation& invocation) {
     const std::string& name = invocation.arguments()[0];
-    const auto reply = invocation.api->remove(one_path + segment(name));
-    if (!reply) return report_error("Error deleting namespace: " + reply.error().message);
+    or_fail(invocation.api->remove(one_path + segment(name)), "Error deleting namespace");
     std::cout << "Namespace \"" << name << "\" is deleted\n";
     return 0;
 }
 
 int namespace_inspect(const Invocation& invocation) {
-    const auto found = find_namespace(invocation);
-    if (!found) return 1;
-    const auto code = print_as_asked(invocation, *found);
-    return code ? *code : print(*found);
+    const JsonValue found = find_namespace(invocation);
+    const auto code = print_as_asked(invocation, found);
+    return code ? *code : print(found);
 }
 
 int namespace_list(const Invocation& invocation) {
-    const auto reply = invocation.api->get(list_path);
-    if (!reply) return report_error("Error retrieving namespaces: " + reply.error().message);
-    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
+    const Reply reply = or_fail(invocation.api->get(list_path), "Error retrieving namespaces");
+    if (const auto code = print_as_asked(invocation, reply.json)) return *code;
     std::vector<Row> rows{{"Name", "Description"}};
-    for (const auto& one : elements(reply->json)) {
+    for (const auto& one : elements(reply.json)) {
         rows.push_back({text(one, "Name"), text(one, "Description")});
     }
     std::cout << columns(rows);
@@ -101,23 +92,22 @@ int namespace_list(const Invocation& invocation) {
 }
 
 int namespace_status(const Invocation& invocation) {
-    const auto found = find_namespace(invocation);
-    if (!found) return 1;
-    if (const auto code = print_as_asked(invocation, *found)) return *code;
-    const JsonValue& may = at(*found, "Capabilities");
+    const JsonValue found = find_namespace(invocation);
+    if (const auto code = print_as_asked(invocation, found)) return *code;
+    const JsonValue& may = at(found, "Capabilities");
     std::cout << key_values(
-                     {{"Name", text(*found, "Name")},
-                      {"Description", text(*found, "Description")},
+                     {{"Name", text(found, "Name")},
+                      {"Description", text(found, "Description")},
                       {"EnabledDrivers", joined(may, "EnabledTaskDrivers", "*")},
                       {"DisabledDrivers", joined(may, "DisabledTaskDrivers", "<none>")},
                       {"EnabledNetworkModes", joined(may, "EnabledNetworkModes", "*")},
                       {"DisabledNetworkModes", joined(may, "DisabledNetworkModes", "<none>")}})
               << "\nMetadata\n"
-              << meta_text(*found);
+              << meta_text(found);
     for (const auto& [key, title] : {std::pair{"NodePoolConfiguration", "Node Pool Configuration"},
                                      {"VaultConfiguration", "Vault Configuration"},
                                      {"ConsulConfiguration", "Consul Configuration"}}) {
-        const JsonValue& rules = at(*found, key);
+        const JsonValue& rules = at(found, key);
         if (rules.is_null()) continue;
         const char* const unlisted = at(rules, "Allowed").is_null() ? "*" : "<none>";
         std::cout << "\n"
@@ -126,7 +116,7 @@ int namespace_status(const Invocation& invocation) {
                                  {"Allowed", joined(rules, "Allowed", unlisted)},
                                  {"Denied", joined(rules, "Denied", "<none>")}});
     }
-    if (const std::string quota = text(*found, "Quota"); !quota.empty()) {
+    if (const std::string quota = text(found, "Quota"); !quota.empty()) {
         std::cout << "\nQuota " << quota << "\n";
         const auto reply = invocation.api->get("/v1/quota/" + segment(quota));
         std::cout << (reply ? quota_limits_text(*invocation.api, reply->json)

@@ -41,7 +41,7 @@ limit {
 }
 )";
 
-std::optional<JsonValue> find_quota(const Invocation& invocation) {
+JsonValue find_quota(const Invocation& invocation) {
     return find_by_name(invocation, "/v1/quotas", "/v1/quota/", "quota", invocation.arguments()[0]);
 }
 
@@ -108,15 +108,15 @@ int quota_apply(const Invocation& invocation) {
     });
     for (const std::string& key : idle) std::cerr << "Warning: " << key << " has no effect\n";
     if (!quota) return report_error("Error reading the quota: " + quota.error().message);
-    const auto reply = invocation.api->put("/v1/quota", schema::to_json_value(*quota));
-    if (!reply) return report_error("Error applying quota: " + reply.error().message);
-    print_warning(*reply);
+    const Reply reply = or_fail(invocation.api->put("/v1/quota", schema::to_json_value(*quota)),
+                                "Error applying quota");
+    print_warning(reply);
     std::cout << "Quota \"" << quota->name() << "\" is applied\n";
     return 0;
 }
 
 // Each source needs another right, and the first two need none beyond the quota's.
-Result<std::string> region_of_quota(ApiClient& api, const std::string& name) {
+std::string region_of_quota(ApiClient& api, const std::string& name) {
     if (!api.region().empty()) return api.region();
     if (const auto usage = api.get("/v1/quota/usage/" + segment(name))) {
         for (const auto& [hash, limit] : object(usage->json, "Used")) return text(limit, "Region");
@@ -126,7 +126,7 @@ Result<std::string> region_of_quota(ApiClient& api, const std::string& name) {
     }
     if (const auto self = api.get("/v1/agent/self"))
         return text(at(self->json, "config"), "Region");
-    return fail(Errc::invalid_argument, "the agent does not tell its region; add -region");
+    throw CommandError{"the agent does not tell its region; add -region"};
 }
 
 schema::QuotaResources& limits_in(schema::QuotaSpec& quota, const std::string& region,
@@ -143,44 +143,36 @@ schema::QuotaResources& limits_in(schema::QuotaSpec& quota, const std::string& r
     return resources;
 }
 
-Result<std::string> change_limits(const Invocation& invocation) {
+std::string change_limits(const Invocation& invocation) {
     ApiClient& api = *invocation.api;
     const std::string& name = invocation.arguments()[0];
     schema::QuotaSpec quota;
-    const auto region = api.get("/v1/quota/" + segment(name))
-                            .and_then([&](const Reply& reply) {
-                                return schema::from_json_value(reply.json, quota);
-                            })
-                            .and_then([&] { return region_of_quota(api, name); });
-    if (!region) return region;
+    or_fail(schema::from_json_value(or_fail(api.get("/v1/quota/" + segment(name))).json, quota));
+    std::string region = region_of_quota(api, name);
     schema::QuotaResources& limits =
-        limits_in(quota, *region, invocation.flags.value_or("node-pool", ""));
+        limits_in(quota, region, invocation.flags.value_or("node-pool", ""));
     std::set<std::string> named;
     for (const std::string& setting : std::span{invocation.arguments()}.subspan(1)) {
-        if (auto set = set_quota_limit(limits, setting); !set) return tl::unexpected{set.error()};
+        or_fail(set_quota_limit(limits, setting));
         if (const std::string limit = setting.substr(0, setting.rfind('='));
             !named.insert(limit).second)
-            return fail(Errc::invalid_argument, limit + " is given twice; keep one value");
+            throw CommandError{limit + " is given twice; keep one value"};
     }
-    return api.put("/v1/quota", schema::to_json_value(quota)).map([&](const Reply& reply) {
-        print_warning(reply);
-        return *region;
-    });
+    print_warning(or_fail(api.put("/v1/quota", schema::to_json_value(quota))));
+    return region;
 }
 
 int quota_set(const Invocation& invocation) {
     const std::string name = drover::quoted(invocation.arguments()[0]);
-    const auto region = change_limits(invocation);
-    if (!region)
-        return report_error("Error changing quota " + name + ": " + region.error().message);
-    std::cout << "Quota " << name << " is changed in region " << drover::quoted(*region) << "\n";
+    const std::string region =
+        in_context("Error changing quota " + name, [&] { return change_limits(invocation); });
+    std::cout << "Quota " << name << " is changed in region " << drover::quoted(region) << "\n";
     return 0;
 }
 
 int quota_delete(const Invocation& invocation) {
     const std::string& name = invocation.arguments()[0];
-    const auto reply = invocation.api->remove("/v1/quota/" + segment(name));
-    if (!reply) return report_error("Error deleting quota: " + reply.error().message);
+    or_fail(invocation.api->remove("/v1/quota/" + segment(name)), "Error deleting quota");
     std::cout << "Quota \"" << name << "\" is deleted\n";
     return 0;
 }
@@ -196,27 +188,25 @@ int quota_init(const Invocation& invocation) {
 }
 
 int quota_inspect(const Invocation& invocation) {
-    const auto quota = find_quota(invocation);
-    if (!quota) return 1;
-    if (const auto code = print_as_asked(invocation, *quota)) return *code;
+    const JsonValue quota = find_quota(invocation);
+    if (const auto code = print_as_asked(invocation, quota)) return *code;
     JsonValue usages = JsonValue::Object{}, failures = JsonValue::Object{};
-    for (const JsonValue& limit : list(*quota, "Limits")) {
+    for (const JsonValue& limit : list(quota, "Limits")) {
         const std::string region = text(limit, "Region");
-        if (const auto usage = usage_in_region(*invocation.api, *quota, region))
+        if (const auto usage = usage_in_region(*invocation.api, quota, region))
             usages.set(region, usage->json);
         else
             failures.set(region, usage.error().message);
     }
     return print(
-        JsonValue::Object{{"Spec", *quota}, {"Usages", usages}, {"UsageLookupErrors", failures}});
+        JsonValue::Object{{"Spec", quota}, {"Usages", usages}, {"UsageLookupErrors", failures}});
 }
 
 int quota_list(const Invocation& invocation) {
-    const auto reply = invocation.api->list("/v1/quotas");
-    if (!reply) return report_error("Error retrieving quotas: " + reply.error().message);
-    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
+    const Reply reply = or_fail(invocation.api->list("/v1/quotas"), "Error retrieving quotas");
+    if (const auto code = print_as_asked(invocation, reply.json)) return *code;
     std::vector<Row> rows{{"Name", "Description"}};
-    for (const JsonValue& one : elements(reply->json))
+    for (const JsonValue& one : elements(reply.json))
         rows.push_back({text(one, "Name"), text(one, "Description")});
     std::cout << (rows.size() == 1 ? "No quotas found\n" : columns(rows));
     return 0;
@@ -245,17 +235,17 @@ std::string quota_jobs_text(const JsonValue& usage, const char* title, const Row
 }
 
 int quota_status(const Invocation& invocation) {
-    const auto quota = find_quota(invocation);
-    if (!quota) return 1;
-    if (const auto code = print_as_asked(invocation, *quota)) return *code;
+    const JsonValue quota = find_quota(invocation);
+    if (const auto code = print_as_asked(invocation, quota)) return *code;
     std::cout << key_values(
-                     {{"Name", text(*quota, "Name")}, {"Description", text(*quota, "Description")}})
+                     {{"Name", text(quota, "Name")}, {"Description", text(quota, "Description")}})
               << "\n"
-              << quota_limits_text(*invocation.api, *quota);
-    const auto usage = invocation.api->get("/v1/quota/usage/" + segment(text(*quota, "Name")));
-    if (!usage) return report_error("Error listing the quota's jobs: " + usage.error().message);
-    std::cout << quota_jobs_text(usage->json, "Users", {"Allocations", "Uses"})
-              << quota_jobs_text(usage->json, "Waiters", {"Missing", "Needs Next"});
+              << quota_limits_text(*invocation.api, quota);
+    const Reply usage =
+        or_fail(invocation.api->get("/v1/quota/usage/" + segment(text(quota, "Name"))),
+                "Error listing the quota's jobs");
+    std::cout << quota_jobs_text(usage.json, "Users", {"Allocations", "Uses"})
+              << quota_jobs_text(usage.json, "Waiters", {"Missing", "Needs Next"});
     return 0;
 }
 

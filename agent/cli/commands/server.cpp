@@ -12,10 +12,9 @@ namespace {
 using schema::JsonValue;
 
 int server_members(const Invocation& invocation) {
-    const auto reply = invocation.api->get("/v1/agent/members");
-    if (!reply) return report_error("Error querying servers: " + reply.error().message);
-    if (const auto code = print_as_asked(invocation, at(reply->json, "Members"))) return *code;
-    const auto& members = list(reply->json, "Members");
+    const Reply reply = or_fail(invocation.api->get("/v1/agent/members"), "Error querying servers");
+    if (const auto code = print_as_asked(invocation, at(reply.json, "Members"))) return *code;
+    const auto& members = list(reply.json, "Members");
     if (members.empty()) return report_error("Agent doesn't know about server members");
     // The API identifies the leader by its RPC address.
     const auto leader = invocation.api->get("/v1/status/leader", {{"region", ""}});
@@ -64,12 +63,11 @@ int server_force_leave(const Invocation& invocation) {
     const std::string& node = invocation.arguments().front();
     Parameters parameters{{"node", node}};
     if (invocation.flags.on("prune")) parameters.emplace_back("prune", "true");
-    const auto reply =
-        invocation.api->put("/v1/agent/force-leave", JsonValue::Object{}, parameters);
-    if (!reply)
-        return report_error("Error force-leaving server " + node + ": " + reply.error().message);
+    const Reply reply =
+        or_fail(invocation.api->put("/v1/agent/force-leave", JsonValue::Object{}, parameters),
+                "Error force-leaving server " + node);
     // The API returns status 200 for an unknown server too, because Nomad's clients expect that.
-    const std::string warning = text(reply->json, "Warning");
+    const std::string warning = text(reply.json, "Warning");
     return warning.empty() ? 0
                            : report_error("Error force-leaving server " + node + ": " + warning);
 }
@@ -78,11 +76,11 @@ int server_join(const Invocation& invocation) {
     Parameters parameters;
     for (const std::string& address : invocation.arguments())
         parameters.emplace_back("address", address);
-    const auto reply = invocation.api->put("/v1/agent/join", JsonValue::Object{}, parameters);
-    if (!reply) return report_error("Error joining: " + reply.error().message);
-    const std::int64_t joined = integer(reply->json, "num_joined");
-    const std::string error = text(reply->json, "error");
-    const std::string warning = text(reply->json, "warning");
+    const Reply reply = or_fail(
+        invocation.api->put("/v1/agent/join", JsonValue::Object{}, parameters), "Error joining");
+    const std::int64_t joined = integer(reply.json, "num_joined");
+    const std::string error = text(reply.json, "error");
+    const std::string warning = text(reply.json, "warning");
     if (!error.empty()) std::cerr << "No server answered at " << error << "\n";
     if (!warning.empty()) std::cerr << "Warning: " << warning << "\n";
     if (joined == 0) return report_error("Error joining: no server could be reached");

@@ -16,23 +16,16 @@ using schema::JsonValue;
 constexpr const char* no_registrations = "No service registrations found\n";
 
 std::string tags_text(const JsonValue& service) {
-    std::string all;
-    for (const JsonValue& tag : list(service, "Tags")) {
-        if (tag.text() != nullptr) all += (all.empty() ? "" : ",") + *tag.text();
-    }
-    return "[" + all + "]";
+    return "[" + list_text(service, "Tags", ",") + "]";
 }
 
 int service_list(const Invocation& invocation) {
-    Parameters parameters;
-    if (const std::string* const name = invocation.flags.value("name"))
-        parameters.emplace_back("prefix", *name);
-    const auto reply = invocation.api->get("/v1/services", parameters);
-    if (!reply)
-        return report_error("Error listing service registrations: " + reply.error().message);
-    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
+    const Parameters parameters = invocation.flags.renamed({{"name", "prefix"}});
+    const Reply reply = or_fail(invocation.api->get("/v1/services", parameters),
+                                "Error listing service registrations");
+    if (const auto code = print_as_asked(invocation, reply.json)) return *code;
     std::vector<Row> rows{{"Service Name", "Namespace", "Tags"}};
-    for (const JsonValue& space : elements(reply->json)) {
+    for (const JsonValue& space : elements(reply.json)) {
         for (const JsonValue& one : list(space, "Services"))
             rows.push_back({text(one, "ServiceName"), text(space, "Namespace"), tags_text(one)});
     }
@@ -47,16 +40,12 @@ struct NamedService {
     std::string name, space;
 };
 
-// Finds the service by its name or by a unique prefix. Prints an error and returns nullopt if the
-// request fails or the prefix is ambiguous.
-std::optional<NamedService> find_service(const Invocation& invocation, const std::string& prefix) {
-    const auto reply = invocation.api->get("/v1/services", {{"prefix", prefix}});
-    if (!reply) {
-        report_error("Error listing service registrations: " + reply.error().message);
-        return std::nullopt;
-    }
+// Finds the service by its name or by a unique prefix.
+NamedService find_service(const Invocation& invocation, const std::string& prefix) {
+    const Reply reply = or_fail(invocation.api->get("/v1/services", {{"prefix", prefix}}),
+                                "Error listing service registrations");
     std::vector<NamedService> found;
-    for (const JsonValue& space : elements(reply->json)) {
+    for (const JsonValue& space : elements(reply.json)) {
         for (const JsonValue& one : list(space, "Services"))
             found.push_back({text(one, "ServiceName"), text(space, "Namespace")});
     }
@@ -66,8 +55,7 @@ std::optional<NamedService> find_service(const Invocation& invocation, const std
     if (found.size() == 1) return found.front();
     std::vector<Row> rows{{"Service Name", "Namespace"}};
     for (const NamedService& one : found) rows.push_back({one.name, one.space});
-    report_error("Prefix matched multiple services\n\n" + columns(rows));
-    return std::nullopt;
+    throw CommandError{"Prefix matched multiple services\n\n" + columns(rows)};
 }
 
 std::string instance_address(const JsonValue& instance) {
@@ -99,26 +87,24 @@ std::string instances_text(JsonValue::Array instances, bool verbose) {
 }
 
 int service_info(const Invocation& invocation) {
-    const auto service = find_service(invocation, invocation.arguments()[0]);
-    if (!service) return 1;
+    const NamedService service = find_service(invocation, invocation.arguments()[0]);
     Parameters parameters = paging(invocation.flags);
-    if (!service->space.empty()) parameters.emplace_back("namespace", service->space);
-    const auto reply = invocation.api->get("/v1/service/" + segment(service->name), parameters);
-    if (!reply)
-        return report_error("Error listing service registrations: " + reply.error().message);
-    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
-    const JsonValue::Array& instances = elements(reply->json);
+    if (!service.space.empty()) parameters.emplace_back("namespace", service.space);
+    const Reply reply =
+        or_fail(invocation.api->get("/v1/service/" + segment(service.name), parameters),
+                "Error listing service registrations");
+    if (const auto code = print_as_asked(invocation, reply.json)) return *code;
+    const JsonValue::Array& instances = elements(reply.json);
     std::cout << (instances.empty() ? no_registrations
                                     : instances_text(instances, invocation.flags.on("verbose")));
-    return tell_next_page(*reply);
+    return tell_next_page(reply);
 }
 
 int service_delete(const Invocation& invocation) {
     const auto& arguments = invocation.arguments();
-    const auto reply = invocation.api->remove("/v1/service/" + segment(arguments[0]) + "/" +
-                                              segment(arguments[1]));
-    if (!reply)
-        return report_error("Error deleting service registration: " + reply.error().message);
+    or_fail(invocation.api->remove("/v1/service/" + segment(arguments[0]) + "/" +
+                                   segment(arguments[1])),
+            "Error deleting service registration");
     std::cout << "Successfully deleted service registration\n";
     return 0;
 }
@@ -138,11 +124,7 @@ std::vector<Command> service_commands() {
          .summary = "List the instances of a service",
          .help = "The list includes instances with failing health checks. Use `alloc checks` to "
                  "see the check results.",
-         .flags = {{"filter", true, "list only the results that match this filter expression"},
-                   {"per-page", true, "maximum number of results per page"},
-                   {"page-token", true, "pagination token that the previous page printed"},
-                   json_flag,
-                   template_flag,
+         .flags = {filter_flag, per_page_flag, page_token_flag, json_flag, template_flag,
                    verbose_flag},
          .run = service_info},
         {.names = {"service delete"},

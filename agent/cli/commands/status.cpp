@@ -17,11 +17,11 @@ using schema::JsonValue;
 int any_status(const Invocation& invocation) {
     if (invocation.arguments().empty()) return run_named("job status", invocation);
     const std::string& given = invocation.arguments()[0];
-    const auto reply =
-        invocation.api->put("/v1/search", JsonValue::Object{{"Prefix", given}, {"Context", "all"}});
-    if (!reply) return report_error("Error querying search: " + reply.error().message);
+    const Reply reply = or_fail(
+        invocation.api->put("/v1/search", JsonValue::Object{{"Prefix", given}, {"Context", "all"}}),
+        "Error querying search");
     std::vector<std::pair<std::string, std::string>> found;
-    for (const auto& [kind, ids] : object(reply->json, "Matches")) {
+    for (const auto& [kind, ids] : object(reply.json, "Matches")) {
         if (ids.array() == nullptr || kind == "vars") continue;  // a variable has no status
         for (const auto& id : *ids.array()) {
             if (id.text() == nullptr) continue;

@@ -8,15 +8,14 @@ namespace {
 using schema::JsonValue;
 
 int system_gc(const Invocation& invocation) {
-    const auto reply = invocation.api->put("/v1/system/gc", JsonValue{});
-    if (!reply)
-        return report_error("Error running system garbage-collection: " + reply.error().message);
+    or_fail(invocation.api->put("/v1/system/gc", JsonValue{}),
+            "Error running system garbage-collection");
     return 0;
 }
 
 int system_reconcile_summaries(const Invocation& invocation) {
-    const auto reply = invocation.api->put("/v1/system/reconcile/summaries", JsonValue{});
-    if (!reply) return report_error("Error reconciling job summaries: " + reply.error().message);
+    or_fail(invocation.api->put("/v1/system/reconcile/summaries", JsonValue{}),
+            "Error reconciling job summaries");
     return 0;
 }
 

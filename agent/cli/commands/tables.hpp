@@ -77,6 +77,11 @@ int delete_csi_volume(const Invocation& invocation);
 inline constexpr FlagSpec json_flag{"json", false, "print the result as JSON"};
 inline constexpr FlagSpec template_flag{"t", true, "format the result with this Go template"};
 inline constexpr FlagSpec verbose_flag{"verbose", false, "print full IDs and more details"};
+inline constexpr FlagSpec filter_flag{"filter", true,
+                                      "list only the results that match this filter expression"};
+inline constexpr FlagSpec per_page_flag{"per-page", true, "maximum number of results per page"};
+inline constexpr FlagSpec page_token_flag{"page-token", true,
+                                          "pagination token that the previous page printed"};
 inline constexpr FlagSpec detach_flag{"detach", false,
                                       "print the evaluation ID and return without waiting"};
 inline constexpr FlagSpec ui_flag{"ui", false, "also open the web UI in a browser"};
@@ -95,6 +100,10 @@ inline constexpr FlagSpec for_job_flag{
 inline constexpr FlagSpec of_group_flag{"group", true,
                                         "with -job: use an allocation of this group"};
 inline constexpr FlagSpec group_flag{"group", true, "promote only this group; repeatable"};
+
+[[nodiscard]] inline std::vector<FlagSpec> paged_list_flags() {
+    return {json_flag, template_flag, filter_flag, per_page_flag, page_token_flag};
+}
 
 // Help texts for the exit codes of commands that monitor an evaluation or a deployment.
 inline constexpr std::string_view placement_exits =

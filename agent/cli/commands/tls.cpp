@@ -1,12 +1,13 @@
 // `tls`: creates a CA and a cluster's certificates as files in the current directory.
 #include <algorithm>
 #include <cctype>
-#include <charconv>
 #include <filesystem>
+#include <functional>
 #include <iostream>
 
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/text/text.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/hcl/encoding.hpp"
 #include "io/disk/durable_file.hpp"
 #include "io/disk/whole_file.hpp"
@@ -23,30 +24,22 @@ using Names = std::vector<std::string>;
 constexpr std::size_t pem_bytes_max = std::size_t{4} << 20;
 constexpr int days_max = 36500;
 
-std::string flag_or(const Flags& flags, std::string_view flag, const std::string& absent = {}) {
-    const std::string* const given = flags.value(flag);
-    return given == nullptr ? absent : *given;
-}
-
-Result<std::chrono::days> validity(const Flags& flags, const std::string& absent) {
-    const std::string given = flag_or(flags, "days", absent);
-    int days = 0;
-    const auto [stop, error] = std::from_chars(given.data(), given.data() + given.size(), days);
-    if (error == std::errc{} && *stop == '\0' && days >= 1 && days <= days_max)
-        return std::chrono::days{days};
-    return fail(Errc::invalid_argument, "-days \"" + given + "\": write a whole number from 1 to " +
-                                            std::to_string(days_max));
+std::chrono::days validity(const Flags& flags, const std::string& absent) {
+    const std::string given = flags.value_or("days", absent);
+    const int days = parse_number<int>(given).value_or(0);
+    if (days >= 1 && days <= days_max) return std::chrono::days{days};
+    throw CommandError{"-days \"" + given + "\": write a whole number from 1 to " +
+                       std::to_string(days_max)};
 }
 
 // Returns a flag's value after checking that it is safe in a DNS name and in a file name.
-Result<std::string> name_part(const Flags& flags, const std::string& flag, const char* absent) {
-    const std::string given = flag_or(flags, flag, absent);
+std::string name_part(const Flags& flags, const std::string& flag, const char* absent) {
+    const std::string given = flags.value_or(flag, absent);
     const auto fits = [](unsigned char one) {
         return std::isalnum(one) != 0 || one == '-' || one == '_' || one == '.';
     };
     if (!given.empty() && std::ranges::all_of(given, fits)) return given;
-    return fail(Errc::invalid_argument,
-                "-" + flag + " \"" + given + "\": write letters, digits, dots, - and _");
+    throw CommandError{"-" + flag + " \"" + given + "\": write letters, digits, dots, - and _"};
 }
 
 void add_once(Names& names, const std::string& name) {
@@ -61,39 +54,33 @@ Result<std::string> read_pem(const std::string& file) {
     return std::move(*pem);
 }
 
-Result<io::Certificate> first_in(const std::string& file, const std::string& pem) {
-    const auto all = io::read_certificates(pem);
-    if (!all) return fail(Errc::invalid_argument, file + ": " + all.error().message);
-    return all->front();
+io::Certificate first_in(const std::string& file, const std::string& pem) {
+    return or_fail(io::read_certificates(pem), file).front();
 }
 
 // Writes STEM.pem and STEM-key.pem. Never overwrites a file, because a lost key is unrecoverable.
-Result<void> write_pair(const std::string& stem, const io::KeyPair& pair) {
+void write_pair(const std::string& stem, const io::KeyPair& pair) {
     std::error_code error;
     const fs::path certificate = fs::absolute(stem + ".pem", error);
     const fs::path key = fs::absolute(stem + "-key.pem", error);
     for (const fs::path& file : {certificate, key}) {
         if (fs::exists(fs::symlink_status(file, error))) {
-            return fail(Errc::conflict,
-                        "'" + file.filename().string() +
-                            "' already exists; move it away, or use another directory");
+            throw CommandError{"'" + file.filename().string() +
+                               "' already exists; move it away, or use another directory"};
         }
     }
-    if (auto written = io::write_file_durably(key, pair.key); !written) return written;
-    if (auto written = io::write_file_durably(certificate, pair.certificate); !written)
-        return written;
+    or_fail(io::write_file_durably(key, pair.key));
+    or_fail(io::write_file_durably(certificate, pair.certificate));
     fs::permissions(certificate, fs::perms::group_read | fs::perms::others_read,
                     fs::perm_options::add, error);
-    return {};
 }
 
-Result<io::Subject> authority_subject(const Flags& flags) {
-    const auto seed = io::entropy_seed();
-    if (!seed) return tl::unexpected{seed.error()};
+io::Subject authority_subject(const Flags& flags) {
+    const auto seed = or_fail(io::entropy_seed());
     io::Subject subject;
     // Each CA gets a unique name, because the old and the new CA are both trusted during a
     // rotation.
-    subject.common_name = "Drover Agent CA " + std::to_string(*seed);
+    subject.common_name = "Drover Agent CA " + std::to_string(seed);
     for (const auto& [flag, target] :
          {std::pair{"common-name", &subject.common_name}, std::pair{"country", &subject.country},
           std::pair{"province", &subject.province}, std::pair{"locality", &subject.locality},
@@ -101,53 +88,44 @@ Result<io::Subject> authority_subject(const Flags& flags) {
           std::pair{"postal-code", &subject.postal_code},
           std::pair{"organization", &subject.organization},
           std::pair{"organizational-unit", &subject.organizational_unit}}) {
-        *target = flag_or(flags, flag, *target);
+        *target = flags.value_or(flag, *target);
         if (target->size() > 64)
-            return fail(Errc::invalid_argument,
-                        "-" + std::string{flag} + ": write at most 64 bytes");
+            throw CommandError{"-" + std::string{flag} + ": write at most 64 bytes"};
     }
-    if (subject.common_name.empty()) return fail(Errc::invalid_argument, "-common-name is empty");
-    if (!subject.country.empty() && subject.country.size() != 2) {
-        return fail(Errc::invalid_argument,
-                    "-country \"" + subject.country + "\": write two letters, such as US");
-    }
+    if (subject.common_name.empty()) throw CommandError{"-common-name is empty"};
+    if (!subject.country.empty() && subject.country.size() != 2)
+        throw CommandError{"-country \"" + subject.country + "\": write two letters, such as US"};
     return subject;
 }
 
-Result<void> create_authority(const Flags& flags) {
-    const auto domain = name_part(flags, "domain", "nomad");
-    if (!domain) return tl::unexpected{domain.error()};
-    const auto valid = validity(flags, "1825");
-    if (!valid) return tl::unexpected{valid.error()};
-    const auto subject = authority_subject(flags);
-    if (!subject) return tl::unexpected{subject.error()};
+void create_authority(const Flags& flags) {
+    const std::string domain = name_part(flags, "domain", "nomad");
+    const std::chrono::days valid = validity(flags, "1825");
+    const io::Subject subject = authority_subject(flags);
     Names domains;
     if (flags.on("name-constraint")) {
-        for (const auto& one : Names{*domain, "localhost", "nomad"}) add_once(domains, one);
+        for (const auto& one : Names{domain, "localhost", "nomad"}) add_once(domains, one);
         for (const auto& one : flags.values("additional-domain")) add_once(domains, one);
     } else if (flags.value("additional-domain") != nullptr) {
-        return fail(Errc::invalid_argument, "-additional-domain needs -name-constraint");
+        throw CommandError{"-additional-domain needs -name-constraint"};
     }
-    const auto made = io::make_authority({*subject, *valid, domains}, io::wall_now());
-    if (!made) return tl::unexpected{made.error()};
-    const std::string stem = *domain + "-agent-ca";
-    if (auto written = write_pair(stem, *made); !written) return written;
+    const auto made = or_fail(io::make_authority({subject, valid, domains}, io::wall_now()));
+    const std::string stem = domain + "-agent-ca";
+    write_pair(stem, made);
     std::cout << "==> CA certificate saved to: " << stem << ".pem\n"
               << "==> CA certificate key saved to: " << stem << "-key.pem\n";
-    return {};
 }
 
 // Fails if agents would reject the requested certificate when this CA signs it.
-Result<void> check_authority(const std::string& file, const std::string& pem,
-                             const io::CertificateSpec& spec) {
-    const auto authority = first_in(file, pem);
-    if (!authority) return tl::unexpected{authority.error()};
-    const auto refuse = [&](const std::string& why) {
-        return fail(Errc::invalid_argument, "-ca " + file + ": " + why);
+void check_authority(const std::string& file, const std::string& pem,
+                     const io::CertificateSpec& spec) {
+    const io::Certificate authority = first_in(file, pem);
+    const auto refusal = [&](const std::string& why) {
+        return CommandError{"-ca " + file + ": " + why};
     };
-    const Duration left = authority->ends - io::wall_now();
-    if (!authority->is_authority) return refuse("is not the certificate of a CA");
-    if (left <= Duration::zero()) return refuse("has expired; `drover tls ca create` makes a CA");
+    const Duration left = authority.ends - io::wall_now();
+    if (!authority.is_authority) throw refusal("is not the certificate of a CA");
+    if (left <= Duration::zero()) throw refusal("has expired; `drover tls ca create` makes a CA");
     const Names domains = io::permitted_domains(pem);
     for (const auto& name : spec.dns_names) {
         const auto covers = [&](const std::string& domain) {
@@ -155,54 +133,48 @@ Result<void> check_authority(const std::string& file, const std::string& pem,
                    name.ends_with(domain.starts_with('.') ? domain : "." + domain);
         };
         if (!domains.empty() && std::ranges::none_of(domains, covers))
-            return refuse("may not sign for " + name + "; `drover tls ca info` lists its domains");
+            throw refusal("may not sign for " + name + "; `drover tls ca info` lists its domains");
     }
     if (left < spec.valid) {
-        std::cerr << "Warning: the CA expires at " << time_text(authority->ends.value())
+        std::cerr << "Warning: the CA expires at " << time_text(authority.ends.value())
                   << ", after which the new certificate is invalid too\n";
     }
-    return {};
 }
 
-Result<io::KeyPair> sign(const Flags& flags, const std::string& domain,
-                         const io::CertificateSpec& spec) {
-    const std::string ca_file = flag_or(flags, "ca", domain + "-agent-ca.pem");
-    const std::string key_file = flag_or(flags, "key", domain + "-agent-ca-key.pem");
+io::KeyPair sign(const Flags& flags, const std::string& domain, const io::CertificateSpec& spec) {
+    const std::string ca_file = flags.value_or("ca", domain + "-agent-ca.pem");
+    const std::string key_file = flags.value_or("key", domain + "-agent-ca-key.pem");
     const auto ca = read_pem(ca_file), key = read_pem(key_file);
     if (!ca || !key) {
-        return fail(Errc::invalid_argument,
-                    (ca ? key : ca).error().message +
-                        "; name the CA with -ca and -key, or make one with `drover tls ca create`");
+        throw CommandError{
+            (ca ? key : ca).error().message +
+            "; name the CA with -ca and -key, or make one with `drover tls ca create`"};
     }
-    if (auto fit = check_authority(ca_file, *ca, spec); !fit) return tl::unexpected{fit.error()};
+    check_authority(ca_file, *ca, spec);
     std::cout << "==> Using CA file " << ca_file << " and CA key " << key_file << "\n";
-    return io::sign_certificate({*ca, *key}, spec, io::wall_now());
+    return or_fail(io::sign_certificate({*ca, *key}, spec, io::wall_now()));
 }
 
-Result<void> create_certificate(const Flags& flags) {
+void create_certificate(const Flags& flags) {
     Names roles{"server", "client", "cli"};
     std::erase_if(roles, [&](const std::string& role) { return !flags.on(role); });
-    if (roles.size() != 1)
-        return fail(Errc::invalid_argument, "Please provide either -server, -client, or -cli");
+    if (roles.size() != 1) throw CommandError{"Please provide either -server, -client, or -cli"};
     const std::string& role = roles.front();
-    const auto domain = name_part(flags, "domain", "nomad");
-    const auto region = name_part(flags, "region", "global");
-    if (!domain || !region) return tl::unexpected{(domain ? region : domain).error()};
-    const auto valid = validity(flags, "365");
-    if (!valid) return tl::unexpected{valid.error()};
-    io::CertificateSpec spec{.common_name = role + "." + *region + "." + *domain,
+    const std::string domain = name_part(flags, "domain", "nomad");
+    const std::string region = name_part(flags, "region", "global");
+    const std::chrono::days valid = validity(flags, "365");
+    io::CertificateSpec spec{.common_name = role + "." + region + "." + domain,
                              .dns_names = flags.values("additional-dnsname"),
                              .addresses = flags.values("additional-ipaddress"),
-                             .valid = *valid,
+                             .valid = valid,
                              .for_listening = role != "cli"};
     // Agents always verify the name in the domain "nomad", regardless of -domain.
-    for (const auto& name : Names{spec.common_name, role + "." + *region + ".nomad", "localhost"})
+    for (const auto& name : Names{spec.common_name, role + "." + region + ".nomad", "localhost"})
         add_once(spec.dns_names, name);
     if (spec.for_listening) add_once(spec.addresses, "127.0.0.1");
-    const auto made = sign(flags, *domain, spec);
-    if (!made) return tl::unexpected{made.error()};
-    const std::string stem = *region + "-" + role + "-" + *domain;
-    if (auto written = write_pair(stem, *made); !written) return written;
+    const io::KeyPair made = sign(flags, domain, spec);
+    const std::string stem = region + "-" + role + "-" + domain;
+    write_pair(stem, made);
     const char* const whose = role == "server" ? "Server" : role == "client" ? "Client" : "Cli";
     std::cout << "==> " << whose << " Certificate saved to " << stem << ".pem\n"
               << "==> " << (role == "cli" ? "CLI" : whose) << " Certificate key saved to " << stem
@@ -211,46 +183,48 @@ Result<void> create_certificate(const Flags& flags) {
         std::cerr << "Warning: this key lets its holder act as a server and read every token and "
                      "variable. Copy it to servers only.\n";
     }
-    return {};
 }
 
-std::string bracketed(const Names& names) {
-    std::string joined;
-    for (const auto& name : names) joined += (joined.empty() ? "" : " ") + name;
-    return "[" + joined + "]";
-}
+std::string bracketed(const Names& names) { return "[" + joined(names, " ") + "]"; }
 
-Result<void> show(const std::string& file, bool as_authority) {
-    const auto pem = read_pem(file);
-    if (!pem) return tl::unexpected{pem.error()};
-    const auto shown = first_in(file, *pem);
-    if (!shown) return tl::unexpected{shown.error()};
-    if (as_authority && !shown->is_authority) {
-        return fail(Errc::invalid_argument,
-                    file + ": is not the certificate of a CA; `drover tls cert info` shows it");
-    }
-    std::vector<Row> facts{{"Serial Number", shown->serial},
-                           {"Issuer CN", shown->issuer},
-                           {"Common Name", shown->name},
-                           {"Expiry Date", time_text(shown->ends.value())}};
+void show(const std::string& file, bool as_authority) {
+    const auto pem = or_fail(read_pem(file));
+    const io::Certificate shown = first_in(file, pem);
+    if (as_authority && !shown.is_authority)
+        throw CommandError{file +
+                           ": is not the certificate of a CA; `drover tls cert info` shows it"};
+    std::vector<Row> facts{{"Serial Number", shown.serial},
+                           {"Issuer CN", shown.issuer},
+                           {"Common Name", shown.name},
+                           {"Expiry Date", time_text(shown.ends.value())}};
     if (as_authority) {
-        facts.push_back({"Permitted DNS Domains", bracketed(io::permitted_domains(*pem))});
+        facts.push_back({"Permitted DNS Domains", bracketed(io::permitted_domains(pem))});
     } else {
-        facts.push_back({"DNS Names", bracketed(shown->dns_names)});
-        facts.push_back({"IP Addresses", bracketed(shown->addresses)});
+        facts.push_back({"DNS Names", bracketed(shown.dns_names)});
+        facts.push_back({"IP Addresses", bracketed(shown.addresses)});
     }
     std::cout << columns(facts);
-    return {};
 }
 
-int exit_code_of(const Result<void>& done) {
-    return done ? 0 : report_error("Error: " + done.error().message);
+int exit_code_of(const std::function<void()>& action) {
+    in_context("Error", action);
+    return 0;
 }
-int ca_create(const Invocation& given) { return exit_code_of(create_authority(given.flags)); }
-int ca_info(const Invocation& given) { return exit_code_of(show(given.arguments().front(), true)); }
-int cert_create(const Invocation& given) { return exit_code_of(create_certificate(given.flags)); }
+
+int ca_create(const Invocation& given) {
+    return exit_code_of([&] { create_authority(given.flags); });
+}
+
+int ca_info(const Invocation& given) {
+    return exit_code_of([&] { show(given.arguments().front(), true); });
+}
+
+int cert_create(const Invocation& given) {
+    return exit_code_of([&] { create_certificate(given.flags); });
+}
+
 int cert_info(const Invocation& given) {
-    return exit_code_of(show(given.arguments().front(), false));
+    return exit_code_of([&] { show(given.arguments().front(), false); });
 }
 
 }  // namespace

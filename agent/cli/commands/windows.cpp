@@ -8,21 +8,16 @@ namespace drover::agent::cli {
 namespace {
 
 int windows_service_install(const Invocation& invocation) {
-    const auto folder = [&](std::string_view flag) {
-        const std::string* const given = invocation.flags.value(flag);
-        return given != nullptr ? *given : std::string{};
-    };
-    const auto installed = install_service({folder("install-dir"), folder("config-dir"),
-                                            folder("data-dir"), invocation.flags.on("reinstall")});
-    if (!installed)
-        return report_error("Error installing the service: " + installed.error().message);
+    const Flags& flags = invocation.flags;
+    or_fail(install_service({flags.value_or("install-dir", ""), flags.value_or("config-dir", ""),
+                             flags.value_or("data-dir", ""), flags.on("reinstall")}),
+            "Error installing the service");
     std::cout << "The service drover is running\n";
     return 0;
 }
 
 int windows_service_uninstall(const Invocation& /*invocation*/) {
-    if (const auto removed = uninstall_service(); !removed)
-        return report_error("Error removing the service: " + removed.error().message);
+    or_fail(uninstall_service(), "Error removing the service");
     std::cout << "The service drover is removed; its programs, configuration and data remain\n";
     return 0;
 }

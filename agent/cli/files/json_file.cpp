@@ -5,15 +5,14 @@
 #include <set>
 
 #include "engine/base/quoted.hpp"
+#include "engine/base/strings.hpp"
 
 namespace drover::agent::cli {
 namespace {
 
-constexpr std::string_view json_blanks = " \t\r\n";
-
 char first_character_of(std::string_view text) {
-    const std::size_t at = text.find_first_not_of(json_blanks);
-    return at == std::string_view::npos ? '\0' : text[at];
+    const std::string_view rest = trimmed_left(text);
+    return rest.empty() ? '\0' : rest.front();
 }
 
 std::optional<std::string> repeated_json_key(const schema::JsonValue& json) {
@@ -34,7 +33,7 @@ std::optional<std::string> repeated_json_key(const schema::JsonValue& json) {
 }  // namespace
 
 std::string likely_json_mistake(std::string_view text) {
-    if (text.find_first_not_of(json_blanks) == std::string_view::npos) return "; the file is empty";
+    if (trimmed(text).empty()) return "; the file is empty";
     bool is_in_string = false;
     for (std::size_t at = 0; at < text.size(); ++at) {
         const char c = text[at];

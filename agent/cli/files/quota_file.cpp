@@ -1,9 +1,9 @@
 #include "agent/cli/files/quota_file.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 
+#include "agent/cli/flags.hpp"
 #include "agent/config/blocks/byte_size.hpp"
 #include "engine/base/quoted.hpp"
 
@@ -56,10 +56,8 @@ Result<std::int64_t> setting_amount(const std::string& name, const std::string& 
     const bool is_device = name.starts_with("device/");
     const bool is_storage = name == "variables" || name == "host_volumes";
     const std::int64_t least = is_device ? 0 : -1, most = is_device ? UINT32_MAX : quota_amount_max;
-    std::int64_t amount = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), amount);
-    if (error == std::errc{} && end == text.data() + text.size()) {
-        if (amount >= least && amount <= most) return amount;
+    if (const auto amount = parse_number<std::int64_t>(text)) {
+        if (*amount >= least && *amount <= most) return *amount;
     } else if (const auto bytes = parse_byte_size(text); is_storage && bytes >= quota_mib) {
         return *bytes / quota_mib;
     }

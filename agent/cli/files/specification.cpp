@@ -15,18 +15,7 @@
 namespace drover::agent::cli {
 namespace {
 
-using Pairs = google::protobuf::RepeatedPtrField<schema::StringPair>;
 using Texts = google::protobuf::RepeatedPtrField<std::string>;
-
-void read_meta(ConfigBlock& block, Pairs& meta) {
-    std::map<std::string, std::string> values;
-    block.read("meta", values);
-    for (const auto& [key, value] : values) {
-        schema::StringPair& pair = *meta.Add();
-        pair.set_key(key);
-        pair.set_value(value);
-    }
-}
 
 void read_texts(ConfigBlock& block, std::string_view key, Texts& target) {
     std::vector<std::string> values;
@@ -51,7 +40,7 @@ void read_body(ConfigBlock& root, schema::NodePool& pool, std::vector<std::strin
     auto& [name, block] = pools.front();
     pool.set_name(name);
     block.read("description", *pool.mutable_description());
-    read_meta(block, *pool.mutable_meta());
+    read_pairs(block, "meta", *pool.mutable_meta());
     if (auto scheduler = block.block("scheduler_config")) {
         read_scheduler(*scheduler, *pool.mutable_scheduler_configuration());
     }
@@ -71,7 +60,7 @@ void read_rules(ConfigBlock& block, Rules& rules) {
 void read_body(ConfigBlock& root, schema::Namespace& wanted, std::vector<std::string>& idle) {
     root.read("name", *wanted.mutable_name());
     root.read("description", *wanted.mutable_description());
-    read_meta(root, *wanted.mutable_meta());
+    read_pairs(root, "meta", *wanted.mutable_meta());
     // Each block is read by itself, so that a later list does not replace an earlier one.
     for (ConfigBlock& block : root.blocks("capabilities")) {
         schema::NamespaceCapabilities& may = *wanted.mutable_capabilities();
@@ -152,6 +141,17 @@ Result<Message> read(const SpecificationText& text, std::vector<std::string>& id
 }
 
 }  // namespace
+
+void read_pairs(ConfigBlock& block, std::string_view key,
+                google::protobuf::RepeatedPtrField<schema::StringPair>& out) {
+    std::map<std::string, std::string> pairs;
+    block.read(key, pairs);
+    for (const auto& [name, value] : pairs) {
+        schema::StringPair& pair = *out.Add();
+        pair.set_key(name);
+        pair.set_value(value);
+    }
+}
 
 Result<schema::NodePool> read_node_pool(const SpecificationText& file) {
     std::vector<std::string> none;

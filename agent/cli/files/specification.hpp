@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "agent/config/blocks/config_block.hpp"
 #include "engine/base/result.hpp"
 #include "engine/schema/namespace.pb.h"
 #include "engine/schema/node_pool.pb.h"
@@ -17,6 +18,10 @@ struct SpecificationText {
     std::string text;
     bool json{};
 };
+
+// Appends the pairs of the map `key`.
+void read_pairs(ConfigBlock& block, std::string_view key,
+                google::protobuf::RepeatedPtrField<schema::StringPair>& out);
 
 // Errors name the place.
 [[nodiscard]] Result<schema::NodePool> read_node_pool(const SpecificationText& file);

@@ -1,6 +1,7 @@
 #include "agent/cli/files/volume_file.hpp"
 
 #include "agent/cli/files/job_file.hpp"
+#include "agent/cli/files/specification.hpp"
 #include "agent/config/blocks/byte_size.hpp"
 #include "agent/config/blocks/config_block.hpp"
 #include "engine/base/quoted.hpp"
@@ -46,17 +47,6 @@ void read_volume_constraint(ConfigBlock& block, schema::Constraint& constraint) 
     block.finish();
 }
 
-void pairs_key(ConfigBlock& block, std::string_view key,
-               google::protobuf::RepeatedPtrField<schema::StringPair>& out) {
-    std::map<std::string, std::string> pairs;
-    block.read(key, pairs);
-    for (const auto& [name, value] : pairs) {
-        schema::StringPair& pair = *out.Add();
-        pair.set_key(name);
-        pair.set_value(value);
-    }
-}
-
 void read_shared_keys(ConfigBlock& root, auto& volume) {
     volume.set_namespace_(text_key(root, "namespace"));
     volume.set_name(text_key(root, "name"));
@@ -69,14 +59,14 @@ void read_shared_keys(ConfigBlock& root, auto& volume) {
             block.finish();
         }
     }
-    pairs_key(root, "parameters", *volume.mutable_parameters());
+    read_pairs(root, "parameters", *volume.mutable_parameters());
 }
 
 void read_topologies(ConfigBlock& request, std::string_view key,
                      google::protobuf::RepeatedPtrField<schema::CsiTopology>& out) {
     for (ConfigBlock& list : request.blocks(key)) {
         for (ConfigBlock& topology : list.blocks("topology")) {
-            pairs_key(topology, "segments", *out.Add()->mutable_segments());
+            read_pairs(topology, "segments", *out.Add()->mutable_segments());
             topology.finish();
         }
         list.finish();
@@ -91,8 +81,8 @@ void read_volume(ConfigBlock& root, schema::CsiVolume& volume) {
     volume.set_snapshot_id(text_key(root, "snapshot_id"));
     volume.set_requested_capacity_min(size_key(root, "capacity_min"));
     volume.set_requested_capacity_max(size_key(root, "capacity_max"));
-    pairs_key(root, "secrets", *volume.mutable_secrets());
-    pairs_key(root, "context", *volume.mutable_context());
+    read_pairs(root, "secrets", *volume.mutable_secrets());
+    read_pairs(root, "context", *volume.mutable_context());
     if (auto options = root.block("mount_options")) {
         std::vector<std::string> flags;
         options->read("mount_flags", flags);

@@ -26,10 +26,7 @@ std::string blanks(std::size_t count) { return std::string(count, ' '); }
 std::string json_text(const std::string& text) { return schema::print_json(JsonValue{text}); }
 
 std::string annotations(const JsonValue& json) {
-    std::string text;
-    for (const auto& one : list(json, "Annotations")) {
-        if (one.text() != nullptr) text += (text.empty() ? "" : ", ") + *one.text();
-    }
+    const std::string text = list_text(json, "Annotations", ", ");
     return text.empty() ? text : " (" + text + ")";
 }
 

@@ -50,7 +50,7 @@ struct RegionState {
 };
 
 RegionState state_in(ApiClient& api, const std::string& region, const JsonValue& job) {
-    const std::string path = "/v1/job/" + segment(text(job, "ID"));
+    const std::string path = job_path(text(job, "ID"));
     Parameters parameters{{"region", region}};
     if (!text(job, "Namespace").empty())
         parameters.emplace_back("namespace", text(job, "Namespace"));

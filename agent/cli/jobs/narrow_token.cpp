@@ -16,15 +16,14 @@ bool is_refusal(const Error& error) {
     return error.message.starts_with("Unexpected response code: 403 ");
 }
 
-std::optional<JsonValue> job_to_act_on(const Invocation& invocation, const std::string& id) {
-    auto reply = invocation.api->get("/v1/job/" + segment(id));
+JsonValue job_to_act_on(const Invocation& invocation, const std::string& id) {
+    auto reply = invocation.api->get(job_path(id));
     if (reply) return std::move(reply->json);
     if (is_refusal(reply.error())) return JsonValue{JsonValue::Object{{"ID", id}}};
     return find_job(invocation, id);
 }
 
-std::optional<JsonValue> allocation_to_act_on(const Invocation& invocation,
-                                              const std::string& command) {
+JsonValue allocation_to_act_on(const Invocation& invocation, const std::string& command) {
     const std::string& id = invocation.arguments()[0];
     const bool is_whole_id = !invocation.flags.on("job") &&
                              invocation.flags.value("group") == nullptr && Uuid::from_text(id);
@@ -38,8 +37,8 @@ std::optional<JsonValue> allocation_to_act_on(const Invocation& invocation,
 
 std::string task_to_act_on(const std::string& named, const JsonValue& allocation) {
     if (!named.empty() || allocation.find("JobID") != nullptr) return meant_task(named, allocation);
-    report_error("This token may not read the allocation, so its tasks are unknown; use -task");
-    return {};
+    throw CommandError{
+        "This token may not read the allocation, so its tasks are unknown; use -task"};
 }
 
 int monitor_if_allowed(ApiClient& api, const std::string& id, const MonitorOptions& options) {
@@ -48,6 +47,12 @@ int monitor_if_allowed(ApiClient& api, const std::string& id, const MonitorOptio
     std::cout << "Evaluation ID: " << id << "\n";
     std::cerr << "The change was made. Monitoring its evaluation needs the capability read-job.\n";
     return 0;
+}
+
+int follow_evaluation(const Invocation& invocation, const std::string& id) {
+    if (id.empty() || invocation.flags.on("detach")) return 0;
+    std::cout << "\n";
+    return monitor_if_allowed(*invocation.api, id, {invocation.flags.on("verbose"), false});
 }
 
 }  // namespace drover::agent::cli

@@ -3,7 +3,6 @@
 // on the main request.
 #pragma once
 
-#include <optional>
 #include <string>
 
 #include "agent/cli/command.hpp"
@@ -15,13 +14,12 @@ namespace drover::agent::cli {
 [[nodiscard]] bool is_refusal(const Error& error);
 
 // Like find_job(). If reading the job is denied, treats `id` as a full ID and returns only that ID.
-[[nodiscard]] std::optional<schema::JsonValue> job_to_act_on(const Invocation& invocation,
-                                                             const std::string& id);
-// Like resolve_allocation(). If the argument is a full ID and reading the allocation is denied,
+[[nodiscard]] schema::JsonValue job_to_act_on(const Invocation& invocation, const std::string& id);
+// Like meant_allocation(). If the argument is a full ID and reading the allocation is denied,
 // returns an object with only that ID.
-[[nodiscard]] std::optional<schema::JsonValue> allocation_to_act_on(const Invocation& invocation,
-                                                                    const std::string& command);
-// Like resolve_task(), but also accepts an allocation object that holds only an ID.
+[[nodiscard]] schema::JsonValue allocation_to_act_on(const Invocation& invocation,
+                                                     const std::string& command);
+// Like meant_task(), but also accepts an allocation object that holds only an ID.
 [[nodiscard]] std::string task_to_act_on(const std::string& named,
                                          const schema::JsonValue& allocation);
 
@@ -29,5 +27,7 @@ namespace drover::agent::cli {
 // itself has succeeded.
 [[nodiscard]] int monitor_if_allowed(ApiClient& api, const std::string& id,
                                      const MonitorOptions& options);
+// Monitors the evaluation of a change after an empty line, unless there is none or -detach is set.
+[[nodiscard]] int follow_evaluation(const Invocation& invocation, const std::string& id);
 
 }  // namespace drover::agent::cli

@@ -62,6 +62,8 @@ EscapedOutput::~EscapedOutput() {
 
 std::ostream& raw_output() { return unescaped_stream != nullptr ? *unescaped_stream : std::cout; }
 
+bool write_chunk(std::string_view chunk) { return (raw_output() << chunk << std::flush).good(); }
+
 std::string json_for_terminal(std::string_view json) {
     std::string shown;
     while (!json.empty()) {

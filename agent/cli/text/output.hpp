@@ -24,6 +24,8 @@ private:
 
 // Returns standard output without escaping, for requested data: logs, files, JSON and templates.
 [[nodiscard]] std::ostream& raw_output();
+// Writes a chunk of a stream to raw_output() at once. Returns false if the output is closed.
+bool write_chunk(std::string_view chunk);
 
 // Writes the controls that JSON allows in a string as \u escapes, which leaves its value the same.
 [[nodiscard]] std::string json_for_terminal(std::string_view json);

@@ -1,5 +1,7 @@
 #include "agent/cli/text/prose.hpp"
 
+#include "engine/base/strings.hpp"
+
 namespace drover::agent::cli {
 namespace {
 
@@ -10,10 +12,7 @@ constexpr std::size_t width = 80;
 std::vector<Paragraph> paragraphs_of(std::string_view text) {
     std::vector<Paragraph> paragraphs;
     bool is_open = false;
-    while (!text.empty()) {
-        const auto end = text.find('\n');
-        const std::string line{text.substr(0, end)};
-        text = end == std::string_view::npos ? std::string_view{} : text.substr(end + 1);
+    for (const std::string& line : split<std::string>(text, '\n')) {
         const bool is_example = line.starts_with("  ");
         if (line.empty()) {
             is_open = false;
@@ -30,9 +29,7 @@ std::vector<Paragraph> paragraphs_of(std::string_view text) {
 std::string wrapped(std::string_view text, std::size_t indent) {
     std::string out;
     std::size_t column = indent;
-    while (!text.empty()) {
-        const auto space = text.find(' ');
-        const std::string_view word = text.substr(0, space);
+    for (const std::string_view word : split(text, ' ')) {
         if (column > indent && column + 1 + word.size() > width) {
             out += "\n" + std::string(indent, ' ');
             column = indent;
@@ -42,7 +39,6 @@ std::string wrapped(std::string_view text, std::size_t indent) {
         }
         out += word;
         column += word.size();
-        text = space == std::string_view::npos ? std::string_view{} : text.substr(space + 1);
     }
     return out;
 }

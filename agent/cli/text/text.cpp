@@ -121,6 +121,14 @@ std::string duration_text(std::int64_t seconds) {
 
 std::string clock_text() { return time_text(now_ns()); }
 
+std::string utc_clock_text(const char* format) {
+    const std::time_t now = std::time(nullptr);
+    std::tm utc{};
+    gmtime_r(&now, &utc);
+    std::array<char, 64> text{};
+    return {text.data(), std::strftime(text.data(), text.size(), format, &utc)};
+}
+
 const JsonValue& at(const JsonValue& json, std::string_view name) {
     static const JsonValue nothing;
     const JsonValue* const found = json.find(name);
@@ -161,6 +169,30 @@ const JsonValue::Object& object(const JsonValue& json, std::string_view name) {
     static const JsonValue::Object nothing;
     const JsonValue& value = at(json, name);
     return value.object() == nullptr ? nothing : *value.object();
+}
+
+std::string truth_text(const JsonValue& json, std::string_view name) {
+    return truth(json, name) ? "true" : "false";
+}
+
+std::string scalar_text(const JsonValue& json, std::string_view name) {
+    const JsonValue& value = at(json, name);
+    return value.text() != nullptr ? *value.text() : schema::print_json(value);
+}
+
+std::string list_text(const JsonValue& json, std::string_view name, const char* separator) {
+    std::string all;
+    for (const JsonValue& one : list(json, name)) {
+        if (one.text() != nullptr) all += (all.empty() ? "" : separator) + *one.text();
+    }
+    return all;
+}
+
+std::string members_text(const JsonValue& json, std::string_view name) {
+    std::vector<std::pair<std::string, std::string>> pairs;
+    for (const auto& [key, value] : object(json, name))
+        pairs.emplace_back(key, value.text() == nullptr ? "" : *value.text());
+    return key_values(pairs);
 }
 
 }  // namespace drover::agent::cli

@@ -28,6 +28,9 @@ using Row = std::vector<std::string>;
 // "26h3m4s", from seconds.
 [[nodiscard]] std::string duration_text(std::int64_t seconds);
 [[nodiscard]] std::string clock_text();  // now, for the lines of monitors
+// The present time in UTC, in a format of strftime().
+[[nodiscard]] std::string utc_clock_text(const char* format);
+[[nodiscard]] inline std::int64_t mebibytes(std::int64_t count) { return count << 20; }
 
 // ---- reading answers: what is missing or of another kind is empty, 0 or false
 
@@ -41,5 +44,16 @@ using Row = std::vector<std::string>;
                                                    std::string_view name);
 [[nodiscard]] const schema::JsonValue::Object& object(const schema::JsonValue& json,
                                                       std::string_view name);
+
+// ---- a member of an answer as text
+
+[[nodiscard]] std::string truth_text(const schema::JsonValue& json, std::string_view name);
+// A string as it is, and anything else as JSON.
+[[nodiscard]] std::string scalar_text(const schema::JsonValue& json, std::string_view name);
+// The strings of a list.
+[[nodiscard]] std::string list_text(const schema::JsonValue& json, std::string_view name,
+                                    const char* separator);
+// The strings of an object, as key_values() shows them.
+[[nodiscard]] std::string members_text(const schema::JsonValue& json, std::string_view name);
 
 }  // namespace drover::agent::cli

@@ -139,25 +139,20 @@ Result<JsonValue> read_method_config(const std::string& given) {
 int write_method_by_flags(const Invocation& invocation, JsonValue method,
                           const std::string& doing) {
     const Flags& flags = invocation.flags;
-    for (const auto& [flag, member] :
-         {std::pair{"type", "Type"}, std::pair{"token-locality", "TokenLocality"},
-          std::pair{"token-name-format", "TokenNameFormat"},
-          std::pair{"max-token-ttl", "MaxTokenTTL"}}) {
-        if (const std::string* given = flags.value(flag)) method.set(member, *given);
-    }
+    for (const auto& [member, value] : flags.renamed({{"type", "Type"},
+                                                      {"token-locality", "TokenLocality"},
+                                                      {"token-name-format", "TokenNameFormat"},
+                                                      {"max-token-ttl", "MaxTokenTTL"}}))
+        method.set(member, value);
     if (text(method, "Type") == "oidc") method.set("Type", "OIDC");
     if (text(method, "Type") == "jwt") method.set("Type", "JWT");
     method.set("Default", flags.on("default", truth(method, "Default")));
-    if (const std::string* given = flags.value("config")) {
-        auto config = read_method_config(*given);
-        if (!config) return report_error("Error reading -config: " + config.error().message);
-        method.set("Config", std::move(*config));
-    }
-    const auto reply =
-        invocation.api->put(auth_method_path + segment(text(method, "Name")), method);
-    if (!reply) return report_acl_error(doing, reply.error());
-    warn_about_auth_method(reply->json);
-    return print_auth_method(invocation, reply->json);
+    if (const std::string* given = flags.value("config"))
+        method.set("Config", or_fail(read_method_config(*given), "Error reading -config"));
+    const Reply reply = acl_reply(
+        invocation.api->put(auth_method_path + segment(text(method, "Name")), method), doing);
+    warn_about_auth_method(reply.json);
+    return print_auth_method(invocation, reply.json);
 }
 
 // ---- commands
@@ -183,35 +178,36 @@ int auth_method_update(const Invocation& invocation) {
             "Give at least one option to change. `drover acl auth-method update -help` lists "
             "them.");
     }
-    const auto stored = invocation.api->get(auth_method_path + segment(invocation.arguments()[0]));
-    if (!stored) return report_acl_error("reading ACL auth method", stored.error());
+    const Reply stored =
+        acl_reply(invocation.api->get(auth_method_path + segment(invocation.arguments()[0])),
+                  "reading ACL auth method");
     // The servers keep the stored value of every field that the request omits.
     return write_method_by_flags(invocation,
-                                 JsonValue::Object{{"Name", text(stored->json, "Name")},
-                                                   {"Default", truth(stored->json, "Default")}},
+                                 JsonValue::Object{{"Name", text(stored.json, "Name")},
+                                                   {"Default", truth(stored.json, "Default")}},
                                  "updating ACL auth method");
 }
 
 int auth_method_delete(const Invocation& invocation) {
     const std::string& name = invocation.arguments()[0];
-    const auto reply = invocation.api->remove(auth_method_path + segment(name));
-    if (!reply) return report_acl_error("deleting ACL auth method", reply.error());
+    acl_reply(invocation.api->remove(auth_method_path + segment(name)), "deleting ACL auth method");
     std::cout << "ACL auth method " << name << " successfully deleted\n";
     return 0;
 }
 
 int auth_method_info(const Invocation& invocation) {
-    const auto reply = invocation.api->get(auth_method_path + segment(invocation.arguments()[0]));
-    if (!reply) return report_acl_error("reading ACL auth method", reply.error());
-    return print_auth_method(invocation, reply->json);
+    const Reply reply =
+        acl_reply(invocation.api->get(auth_method_path + segment(invocation.arguments()[0])),
+                  "reading ACL auth method");
+    return print_auth_method(invocation, reply.json);
 }
 
 int auth_method_list(const Invocation& invocation) {
-    const auto reply = invocation.api->get("/v1/acl/auth-methods");
-    if (!reply) return report_acl_error("listing ACL auth methods", reply.error());
-    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
+    const Reply reply =
+        acl_reply(invocation.api->get("/v1/acl/auth-methods"), "listing ACL auth methods");
+    if (const auto code = print_as_asked(invocation, reply.json)) return *code;
     std::vector<Row> rows{Row{"Name", "Type", "Default"}};
-    for (const JsonValue& one : elements(reply->json))
+    for (const JsonValue& one : elements(reply.json))
         rows.push_back(Row{text(one, "Name"), text(one, "Type"), setting_text(at(one, "Default"))});
     std::cout << (rows.size() == 1 ? "No ACL auth methods found\n" : columns(rows));
     return 0;

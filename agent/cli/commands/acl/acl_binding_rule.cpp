@@ -33,16 +33,13 @@ std::vector<FlagSpec> with_binding_rule_flags(std::vector<FlagSpec> flags) {
 
 // Overwrites the fields of `rule` that the flags set. Returns false if no such flag was given.
 bool take_binding_rule_flags(const Flags& flags, JsonValue& rule) {
-    bool has_taken = false;
-    for (const auto& [flag, member] :
-         {std::pair{"auth-method", "AuthMethod"}, std::pair{"description", "Description"},
-          std::pair{"selector", "Selector"}, std::pair{"bind-type", "BindType"},
-          std::pair{"bind-name", "BindName"}}) {
-        const std::string* given = flags.value(flag);
-        if (given != nullptr) rule.set(member, *given);
-        has_taken = has_taken || given != nullptr;
-    }
-    return has_taken;
+    const auto given = flags.renamed({{"auth-method", "AuthMethod"},
+                                      {"description", "Description"},
+                                      {"selector", "Selector"},
+                                      {"bind-type", "BindType"},
+                                      {"bind-name", "BindName"}});
+    for (const auto& [member, value] : given) rule.set(member, value);
+    return !given.empty();
 }
 
 int print_binding_rule(const Invocation& invocation, const JsonValue& rule) {
@@ -62,14 +59,13 @@ int print_binding_rule(const Invocation& invocation, const JsonValue& rule) {
 
 int write_rule_to(const Invocation& invocation, const std::string& path, const JsonValue& rule,
                   const std::string& doing) {
-    const auto reply = invocation.api->put(path, rule);
-    if (!reply) return report_acl_error(doing, reply.error());
+    const Reply reply = acl_reply(invocation.api->put(path, rule), doing);
     if (text(rule, "BindType") == "management" && text(rule, "Selector").empty()) {
         std::cerr
             << "Warning: the rule has no selector, so everybody who can log in with this auth "
                "method gets a management token\n";
     }
-    return print_binding_rule(invocation, reply->json);
+    return print_binding_rule(invocation, reply.json);
 }
 
 int binding_rule_create(const Invocation& invocation) {
@@ -85,14 +81,13 @@ int binding_rule_create(const Invocation& invocation) {
 
 int binding_rule_update(const Invocation& invocation) {
     const std::string path = path_of_named_rule(invocation);
-    const auto stored = invocation.api->get(path);
-    if (!stored) return report_acl_error("reading ACL binding rule", stored.error());
+    const Reply stored = acl_reply(invocation.api->get(path), "reading ACL binding rule");
     // The servers keep the stored bind name, unless the new bind type takes no name.
-    JsonValue rule = JsonValue::Object{{"ID", text(stored->json, "ID")},
-                                       {"BindType", text(stored->json, "BindType")}};
+    JsonValue rule = JsonValue::Object{{"ID", text(stored.json, "ID")},
+                                       {"BindType", text(stored.json, "BindType")}};
     if (!invocation.flags.on("no-merge")) {
-        rule.set("Description", text(stored->json, "Description"));
-        rule.set("Selector", text(stored->json, "Selector"));
+        rule.set("Description", text(stored.json, "Description"));
+        rule.set("Selector", text(stored.json, "Selector"));
     }
     if (!take_binding_rule_flags(invocation.flags, rule)) {
         return report_error(
@@ -103,27 +98,27 @@ int binding_rule_update(const Invocation& invocation) {
 }
 
 int binding_rule_delete(const Invocation& invocation) {
-    const auto reply = invocation.api->remove(path_of_named_rule(invocation));
-    if (!reply) return report_acl_error("deleting ACL binding rule", reply.error());
+    acl_reply(invocation.api->remove(path_of_named_rule(invocation)), "deleting ACL binding rule");
     std::cout << "ACL binding rule " << invocation.arguments()[0] << " successfully deleted\n";
     return 0;
 }
 
 int binding_rule_info(const Invocation& invocation) {
-    const auto reply = invocation.api->get(path_of_named_rule(invocation));
-    if (!reply) return report_acl_error("reading ACL binding rule", reply.error());
-    return print_binding_rule(invocation, reply->json);
+    const Reply reply =
+        acl_reply(invocation.api->get(path_of_named_rule(invocation)), "reading ACL binding rule");
+    return print_binding_rule(invocation, reply.json);
 }
 
 int binding_rule_list(const Invocation& invocation) {
-    const auto reply = invocation.api->get("/v1/acl/binding-rules", paging(invocation.flags));
-    if (!reply) return report_acl_error("listing ACL binding rules", reply.error());
-    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
+    const Reply reply =
+        acl_reply(invocation.api->get("/v1/acl/binding-rules", paging(invocation.flags)),
+                  "listing ACL binding rules");
+    if (const auto code = print_as_asked(invocation, reply.json)) return *code;
     std::vector<Row> rows{Row{"ID", "Description", "Auth Method"}};
-    for (const JsonValue& one : elements(reply->json))
+    for (const JsonValue& one : elements(reply.json))
         rows.push_back(Row{text(one, "ID"), text(one, "Description"), text(one, "AuthMethod")});
     std::cout << (rows.size() == 1 ? "No ACL binding rules found\n" : columns(rows));
-    return tell_next_page(*reply);
+    return tell_next_page(reply);
 }
 
 }  // namespace
@@ -150,7 +145,7 @@ std::vector<Command> acl_binding_rule_commands() {
          .run = binding_rule_info},
         {.names = {"acl binding-rule list"},
          .summary = "List binding rules",
-         .flags = acl_list_flags(),
+         .flags = paged_list_flags(),
          .run = binding_rule_list},
         {.names = {"acl binding-rule update"},
          .usage = "[options] <rule-id>",

@@ -15,23 +15,19 @@ namespace {
 
 using schema::JsonValue;
 
-// Returns the API path of the policy. Prints an error and returns nullopt if the name is invalid.
-std::optional<std::string> path_of_named_policy(const Invocation& invocation) {
+// Returns the API path of the policy.
+std::string path_of_named_policy(const Invocation& invocation) {
     const std::string& name = invocation.arguments()[0];
-    if (name == "self") {
-        report_error("No policy can be called \"self\"; `drover acl policy self` lists your own");
-        return std::nullopt;
-    }
-    if (const auto good = acl::check_policy_name(name); !good) {
-        report_error("Error: " + good.error().message);
-        return std::nullopt;
-    }
+    if (name == "self")
+        throw CommandError{
+            "No policy can be called \"self\"; `drover acl policy self` lists your own"};
+    or_fail(acl::check_policy_name(name), "Error");
     return "/v1/acl/policy/" + name;
 }
 
 // Returns the workload to attach the policy to, or null if there is none. NOMAD_NAMESPACE is
 // ignored here, because it would give the policy to every task of that namespace.
-Result<JsonValue> workload_of_flags(const Flags& flags) {
+JsonValue workload_of_flags(const Flags& flags) {
     JsonValue::Object workload;
     std::string missing;
     for (const auto& [flag, member] :
@@ -43,8 +39,7 @@ Result<JsonValue> workload_of_flags(const Flags& flags) {
         } else if (missing.empty()) {
             workload.emplace_back(member, *given);
         } else {
-            return fail(Errc::invalid_argument,
-                        "-" + missing + " is required if -" + flag + " is set");
+            throw CommandError{"-" + missing + " is required if -" + flag + " is set"};
         }
     }
     return workload.empty() ? JsonValue{} : JsonValue{std::move(workload)};
@@ -60,32 +55,26 @@ std::string with_plain_line_ends(std::string_view rules) {
 }
 
 int acl_policy_apply(const Invocation& invocation) {
-    const auto path = path_of_named_policy(invocation);
-    if (!path) return 1;
-    const auto workload = workload_of_flags(invocation.flags);
-    if (!workload) return report_error(workload.error().message);
-    const auto rules = read_source(invocation.arguments()[1]);
-    if (!rules) return report_error("Error reading the policy: " + rules.error().message);
+    const std::string path = path_of_named_policy(invocation);
+    const JsonValue workload = workload_of_flags(invocation.flags);
+    const std::string rules =
+        or_fail(read_source(invocation.arguments()[1]), "Error reading the policy");
     // Report JSON syntax errors here, because the servers would report only the position. Only the
     // syntax is checked, since a policy may repeat a key.
-    if (is_json_file(*rules) && !schema::parse_json(*rules)) {
-        const auto json = parse_json_file(invocation.arguments()[1], *rules);
-        if (!json) return report_error("Error reading the policy: " + json.error().message);
-    }
+    if (is_json_file(rules) && !schema::parse_json(rules))
+        or_fail(parse_json_file(invocation.arguments()[1], rules), "Error reading the policy");
     const std::string& name = invocation.arguments()[0];
-    const std::string* const description = invocation.flags.value("description");
     const JsonValue policy =
         JsonValue::Object{{"Name", name},
-                          {"Description", description == nullptr ? std::string{} : *description},
-                          {"Rules", with_plain_line_ends(*rules)},
-                          {"JobACL", *workload}};
-    const auto reply = invocation.api->put(*path, policy);
-    if (!reply) return report_acl_error("writing ACL policy", reply.error());
+                          {"Description", invocation.flags.value_or("description", "")},
+                          {"Rules", with_plain_line_ends(rules)},
+                          {"JobACL", workload}};
+    acl_reply(invocation.api->put(path, policy), "writing ACL policy");
     std::cout << "Successfully wrote \"" << name << "\" ACL policy!\n";
-    if (rules->find_first_not_of(" \t\r\n") == std::string::npos)
+    if (rules.find_first_not_of(" \t\r\n") == std::string::npos)
         std::cerr << "Warning: the policy has no rules, so it allows nothing\n";
-    if (!workload->is_null() && text(*workload, "JobID").empty()) {
-        std::cerr << "Warning: every task in namespace \"" << text(*workload, "Namespace")
+    if (!workload.is_null() && text(workload, "JobID").empty()) {
+        std::cerr << "Warning: every task in namespace \"" << text(workload, "Namespace")
                   << "\" has this policy; add -job to narrow that, or leave -namespace out\n";
     }
     return 0;
@@ -94,12 +83,10 @@ int acl_policy_apply(const Invocation& invocation) {
 // The servers report success when a policy to delete does not exist. The command therefore reads
 // the policy first and warns, so that a misspelt name is noticed.
 int acl_policy_delete(const Invocation& invocation) {
-    const auto path = path_of_named_policy(invocation);
-    if (!path) return 1;
+    const std::string path = path_of_named_policy(invocation);
     const std::string& name = invocation.arguments()[0];
-    const auto stored = invocation.api->get(*path);
-    const auto reply = invocation.api->remove(*path);
-    if (!reply) return report_acl_error("deleting ACL policy", reply.error());
+    const auto stored = invocation.api->get(path);
+    acl_reply(invocation.api->remove(path), "deleting ACL policy");
     if (!stored && stored.error().code == Errc::not_found) {
         std::cerr << "Warning: there is no policy \"" << name << "\", so nothing was deleted\n";
     } else {
@@ -109,11 +96,9 @@ int acl_policy_delete(const Invocation& invocation) {
 }
 
 int acl_policy_info(const Invocation& invocation) {
-    const auto path = path_of_named_policy(invocation);
-    if (!path) return 1;
-    const auto reply = invocation.api->get(*path);
-    if (!reply) return report_acl_error("fetching info on ACL policy", reply.error());
-    const JsonValue& policy = reply->json;
+    const std::string path = path_of_named_policy(invocation);
+    const Reply reply = acl_reply(invocation.api->get(path), "fetching info on ACL policy");
+    const JsonValue& policy = reply.json;
     if (const auto code = print_as_asked(invocation, policy)) return *code;
     std::cout << key_values({{"Name", text(policy, "Name")},
                              {"Description", text(policy, "Description")},
@@ -132,14 +117,14 @@ int acl_policy_info(const Invocation& invocation) {
 }
 
 int acl_policy_list(const Invocation& invocation) {
-    const auto reply = invocation.api->get("/v1/acl/policies", paging(invocation.flags));
-    if (!reply) return report_acl_error("listing ACL policies", reply.error());
-    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
+    const Reply reply = acl_reply(invocation.api->get("/v1/acl/policies", paging(invocation.flags)),
+                                  "listing ACL policies");
+    if (const auto code = print_as_asked(invocation, reply.json)) return *code;
     std::vector<Row> rows{Row{"Name", "Description"}};
-    for (const JsonValue& policy : elements(reply->json))
+    for (const JsonValue& policy : elements(reply.json))
         rows.push_back(Row{text(policy, "Name"), text(policy, "Description")});
     std::cout << (rows.size() == 1 ? "No policies found\n" : columns(rows));
-    return tell_next_page(*reply);
+    return tell_next_page(reply);
 }
 
 std::string part_of_workload(const JsonValue& policy, std::string_view part) {
@@ -150,9 +135,9 @@ std::string part_of_workload(const JsonValue& policy, std::string_view part) {
 }
 
 int acl_policy_self(const Invocation& invocation) {
-    const auto reply = invocation.api->get("/v1/acl/policy/self");
-    if (!reply) return report_acl_error("fetching own policies", reply.error());
-    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
+    const Reply reply =
+        acl_reply(invocation.api->get("/v1/acl/policy/self"), "fetching own policies");
+    if (const auto code = print_as_asked(invocation, reply.json)) return *code;
     // For a management token the servers list all policies, although the token has no policies.
     const auto token = invocation.api->get("/v1/acl/token/self");
     if (token && text(token->json, "Type") == "management") {
@@ -160,7 +145,7 @@ int acl_policy_self(const Invocation& invocation) {
         return 0;
     }
     std::vector<Row> rows{Row{"Name", "Job ID", "Group Name", "Task Name"}};
-    for (const JsonValue& policy : elements(reply->json)) {
+    for (const JsonValue& policy : elements(reply.json)) {
         rows.push_back(Row{text(policy, "Name"), part_of_workload(policy, "JobID"),
                            part_of_workload(policy, "Group"), part_of_workload(policy, "Task")});
     }
@@ -199,7 +184,7 @@ std::vector<Command> acl_policy_commands() {
          .summary = "List policies",
          .help =
              "A management token lists all policies. Any other token lists only its own policies.",
-         .flags = acl_list_flags(),
+         .flags = paged_list_flags(),
          .run = acl_policy_list},
         {.names = {"acl policy self"},
          .summary = "List the policies of the token or identity in use",

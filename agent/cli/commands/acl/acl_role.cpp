@@ -7,6 +7,7 @@
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text/text.hpp"
 #include "engine/base/quoted.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/base/uuid.hpp"
 
 namespace drover::agent::cli {
@@ -18,9 +19,7 @@ std::string policies_of_role(const JsonValue& role) {
     std::vector<std::string> names;
     for (const JsonValue& link : list(role, "Policies")) names.push_back(text(link, "Name"));
     std::ranges::sort(names);
-    std::string all;
-    for (const std::string& name : names) all += (all.empty() ? "" : ",") + name;
-    return all;
+    return joined(names, ",", EmptyParts::skip);
 }
 
 int print_acl_role(const Invocation& invocation, const JsonValue& role) {
@@ -36,43 +35,40 @@ int print_acl_role(const Invocation& invocation, const JsonValue& role) {
 
 // Returns the role with the flags applied. Policies from -policy are added to the existing ones.
 JsonValue role_with_flags(const Flags& flags, const JsonValue& role) {
-    const auto told_or_kept = [&](std::string_view flag, std::string_view member) {
-        const std::string* const given = flags.value(flag);
-        return given == nullptr ? text(role, member) : *given;
-    };
     JsonValue::Array policies = list(role, "Policies");
     for (const std::string& name : flags.values("policy"))
         policies.emplace_back(JsonValue::Object{{"Name", name}});
-    return JsonValue::Object{{"Name", told_or_kept("name", "Name")},
-                             {"Description", told_or_kept("description", "Description")},
-                             {"Policies", std::move(policies)}};
+    return JsonValue::Object{
+        {"Name", flags.value_or("name", text(role, "Name"))},
+        {"Description", flags.value_or("description", text(role, "Description"))},
+        {"Policies", std::move(policies)}};
 }
 
 bool describes_whole_role(const Flags& flags) {
     return flags.value("name") != nullptr && flags.value("policy") != nullptr;
 }
 
-// Returns the API path of the role. Prints an error and returns nullopt if the ID is invalid.
-std::optional<std::string> path_of_named_role(const Invocation& invocation) {
+// Returns the API path of the role.
+std::string path_of_named_role(const Invocation& invocation) {
     const std::string& id = invocation.arguments()[0];
     if (Uuid::from_text(id)) return "/v1/acl/role/" + id;
-    report_error(drover::quoted(id) +
-                 " is not a role ID; `drover acl role info -by-name NAME` shows the ID of a role");
-    return std::nullopt;
+    throw CommandError{
+        drover::quoted(id) +
+        " is not a role ID; `drover acl role info -by-name NAME` shows the ID of a role"};
 }
 
 int acl_role_create(const Invocation& invocation) {
     if (!describes_whole_role(invocation.flags))
         return report_error("A role needs -name and at least one -policy");
-    const auto reply = invocation.api->put("/v1/acl/role", role_with_flags(invocation.flags, {}));
-    if (!reply) return report_acl_error("creating ACL role", reply.error());
-    return print_acl_role(invocation, reply->json);
+    const Reply reply =
+        acl_reply(invocation.api->put("/v1/acl/role", role_with_flags(invocation.flags, {})),
+                  "creating ACL role");
+    return print_acl_role(invocation, reply.json);
 }
 
 int acl_role_update(const Invocation& invocation) {
     const Flags& flags = invocation.flags;
-    const auto path = path_of_named_role(invocation);
-    if (!path) return 1;
+    const std::string path = path_of_named_role(invocation);
     JsonValue kept;
     if (flags.on("no-merge")) {
         if (!describes_whole_role(flags))
@@ -81,47 +77,40 @@ int acl_role_update(const Invocation& invocation) {
         if (flags.value("name") == nullptr && flags.value("description") == nullptr &&
             flags.value("policy") == nullptr)
             return report_error("Nothing would change; give -name, -description or -policy");
-        auto stored = invocation.api->get(*path);
-        if (!stored) return report_acl_error("reading ACL role", stored.error());
-        kept = std::move(stored->json);
+        kept = acl_reply(invocation.api->get(path), "reading ACL role").json;
     }
     JsonValue role = role_with_flags(flags, kept);
     role.set("ID", invocation.arguments()[0]);
-    const auto reply = invocation.api->put(*path, role);
-    if (!reply) return report_acl_error("updating ACL role", reply.error());
-    return print_acl_role(invocation, reply->json);
+    const Reply reply = acl_reply(invocation.api->put(path, role), "updating ACL role");
+    return print_acl_role(invocation, reply.json);
 }
 
 int acl_role_delete(const Invocation& invocation) {
-    const auto path = path_of_named_role(invocation);
-    if (!path) return 1;
-    const auto reply = invocation.api->remove(*path);
-    if (!reply) return report_acl_error("deleting ACL role", reply.error());
+    const std::string path = path_of_named_role(invocation);
+    acl_reply(invocation.api->remove(path), "deleting ACL role");
     std::cout << "ACL role " << invocation.arguments()[0] << " successfully deleted\n";
     return 0;
 }
 
 int acl_role_info(const Invocation& invocation) {
-    const auto path = invocation.flags.on("by-name")
-                          ? std::optional{"/v1/acl/role/name/" + segment(invocation.arguments()[0])}
-                          : path_of_named_role(invocation);
-    if (!path) return 1;
-    const auto reply = invocation.api->get(*path);
-    if (!reply) return report_acl_error("reading ACL role", reply.error());
-    return print_acl_role(invocation, reply->json);
+    const std::string path = invocation.flags.on("by-name")
+                                 ? "/v1/acl/role/name/" + segment(invocation.arguments()[0])
+                                 : path_of_named_role(invocation);
+    const Reply reply = acl_reply(invocation.api->get(path), "reading ACL role");
+    return print_acl_role(invocation, reply.json);
 }
 
 int acl_role_list(const Invocation& invocation) {
-    const auto reply = invocation.api->get("/v1/acl/roles", paging(invocation.flags));
-    if (!reply) return report_acl_error("listing ACL roles", reply.error());
-    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
+    const Reply reply = acl_reply(invocation.api->get("/v1/acl/roles", paging(invocation.flags)),
+                                  "listing ACL roles");
+    if (const auto code = print_as_asked(invocation, reply.json)) return *code;
     std::vector<Row> rows{Row{"ID", "Name", "Description", "Policies"}};
-    for (const JsonValue& role : elements(reply->json)) {
+    for (const JsonValue& role : elements(reply.json)) {
         rows.push_back(Row{text(role, "ID"), text(role, "Name"), text(role, "Description"),
                            policies_of_role(role)});
     }
     std::cout << (rows.size() == 1 ? "No ACL roles found\n" : columns(rows));
-    return tell_next_page(*reply);
+    return tell_next_page(reply);
 }
 
 std::vector<FlagSpec> with_role_flags(std::vector<FlagSpec> flags) {
@@ -155,7 +144,7 @@ std::vector<Command> acl_role_commands() {
         {.names = {"acl role list"},
          .summary = "List roles",
          .help = "A management token lists all roles. Any other token lists only its own roles.",
-         .flags = acl_list_flags(),
+         .flags = paged_list_flags(),
          .run = acl_role_list},
         {.names = {"acl role update"},
          .usage = "[options] <role-id>",

@@ -12,6 +12,7 @@
 #include "agent/cli/text/text.hpp"
 #include "engine/base/duration.hpp"
 #include "engine/base/quoted.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/base/uuid.hpp"
 #include "engine/schema/json/json_text.hpp"
 
@@ -38,11 +39,7 @@ std::string acl_token_text(const JsonValue& token) {
         pairs.emplace_back("Roles", "n/a");
         return key_values(pairs);
     }
-    std::string policies;
-    for (const JsonValue& name : list(token, "Policies")) {
-        if (name.text() != nullptr) policies += (policies.empty() ? "" : " ") + *name.text();
-    }
-    pairs.emplace_back("Policies", "[" + policies + "]");
+    pairs.emplace_back("Policies", "[" + list_text(token, "Policies", " ") + "]");
     std::vector<Row> roles{Row{"ID", "Name"}};
     for (const JsonValue& role : list(token, "Roles"))
         roles.push_back(Row{text(role, "ID"), text(role, "Name")});
@@ -85,40 +82,31 @@ void warn_of_unknown_policies(const Invocation& invocation) {
 }
 
 // Reads the bootstrap secret from a file. Errors never quote the file's content.
-Result<std::string> read_secret_file(const std::string& path) {
-    auto contents = read_source(path);
-    if (!contents) return contents;
-    constexpr const char* blanks = " \t\r\n";
-    contents->erase(0, contents->find_first_not_of(blanks));
-    contents->erase(contents->find_last_not_of(blanks) + 1);
-    if (Uuid::from_text(*contents)) return contents;
-    return fail(Errc::invalid_argument, (path == "-" ? "standard input" : path) +
-                                            " must hold one UUID and nothing else; `uuidgen` "
-                                            "prints one");
+std::string read_secret_file(const std::string& path) {
+    const std::string contents = or_fail(read_source(path), "Error reading the secret");
+    if (Uuid::from_text(trimmed(contents))) return std::string{trimmed(contents)};
+    throw CommandError{"Error reading the secret: " + (path == "-" ? "standard input" : path) +
+                       " must hold one UUID and nothing else; `uuidgen` prints one"};
 }
 
-// Returns the API path of the token. Prints an error and returns nullopt unless the argument is a
-// UUID, so that the argument "self" cannot address the caller's own token.
-std::optional<std::string> path_of_named_token(const Invocation& invocation) {
+// Returns the API path of the token. The argument must be a UUID, so that "self" cannot address the
+// caller's own token.
+std::string path_of_named_token(const Invocation& invocation) {
     const std::string& accessor = invocation.arguments()[0];
     if (Uuid::from_text(accessor)) return "/v1/acl/token/" + accessor;
-    report_error(drover::quoted(accessor) +
-                 " is not an accessor ID; give the full ID, as `drover acl token list` shows it");
-    return std::nullopt;
+    throw CommandError{
+        drover::quoted(accessor) +
+        " is not an accessor ID; give the full ID, as `drover acl token list` shows it"};
 }
 
 // ---- commands
 
 int acl_bootstrap(const Invocation& invocation) {
     JsonValue body = JsonValue::Object{};
-    if (!invocation.arguments().empty()) {
-        const auto secret = read_secret_file(invocation.arguments()[0]);
-        if (!secret) return report_error("Error reading the secret: " + secret.error().message);
-        body.set("BootstrapSecret", *secret);
-    }
-    const auto reply = invocation.api->put("/v1/acl/bootstrap", body);
-    if (!reply) return report_acl_error("bootstrapping", reply.error());
-    return print_token(invocation, reply->json);
+    if (!invocation.arguments().empty())
+        body.set("BootstrapSecret", read_secret_file(invocation.arguments()[0]));
+    const Reply reply = acl_reply(invocation.api->put("/v1/acl/bootstrap", body), "bootstrapping");
+    return print_token(invocation, reply.json);
 }
 
 int acl_token_create(const Invocation& invocation) {
@@ -136,39 +124,31 @@ int acl_token_create(const Invocation& invocation) {
     if ((accessor == nullptr) != invocation.arguments().empty())
         return report_error("To upload a token, give both -accessor and a file with its secret");
     if (accessor != nullptr) {
-        const auto secret = read_secret_file(invocation.arguments().front());
-        if (!secret) return report_error("Error reading the secret: " + secret.error().message);
         token.set("AccessorID", *accessor);
-        token.set("SecretID", *secret);
+        token.set("SecretID", read_secret_file(invocation.arguments().front()));
         path += "/" + segment(*accessor);
     }
-    const auto reply = invocation.api->put(path, token);
-    if (!reply) return report_acl_error("creating token", reply.error());
-    const int code = print_token(invocation, reply->json);
+    const Reply reply = acl_reply(invocation.api->put(path, token), "creating token");
+    const int code = print_token(invocation, reply.json);
     warn_of_unknown_policies(invocation);
     return code;
 }
 
 int acl_token_update(const Invocation& invocation) {
-    const auto path = path_of_named_token(invocation);
-    if (!path) return 1;
-    auto stored = invocation.api->get(*path);
-    if (!stored) return report_acl_error("fetching token", stored.error());
-    if (stored->json.object() == nullptr) return report_error("The agent answered with no token");
-    take_token_flags(invocation.flags, stored->json);
-    stored->json.set("Global", invocation.flags.on("global", truth(stored->json, "Global")));
-    const auto reply = invocation.api->put(*path, stored->json);
-    if (!reply) return report_acl_error("updating token", reply.error());
-    const int code = print_token(invocation, reply->json);
+    const std::string path = path_of_named_token(invocation);
+    Reply stored = acl_reply(invocation.api->get(path), "fetching token");
+    if (stored.json.object() == nullptr) return report_error("The agent answered with no token");
+    take_token_flags(invocation.flags, stored.json);
+    stored.json.set("Global", invocation.flags.on("global", truth(stored.json, "Global")));
+    const Reply reply = acl_reply(invocation.api->put(path, stored.json), "updating token");
+    const int code = print_token(invocation, reply.json);
     warn_of_unknown_policies(invocation);
     return code;
 }
 
 int acl_token_delete(const Invocation& invocation) {
-    const auto path = path_of_named_token(invocation);
-    if (!path) return 1;
-    const auto reply = invocation.api->remove(*path);
-    if (!reply) return report_acl_error("deleting token", reply.error());
+    const std::string path = path_of_named_token(invocation);
+    acl_reply(invocation.api->remove(path), "deleting token");
     std::cout << "Token " << invocation.arguments()[0] << " successfully deleted\n";
     return 0;
 }
@@ -180,11 +160,9 @@ int show_stored_token(const Invocation& invocation, const JsonValue& token) {
 }
 
 int acl_token_info(const Invocation& invocation) {
-    const auto path = path_of_named_token(invocation);
-    if (!path) return 1;
-    const auto reply = invocation.api->get(*path);
-    if (!reply) return report_acl_error("fetching token", reply.error());
-    return show_stored_token(invocation, reply->json);
+    const std::string path = path_of_named_token(invocation);
+    const Reply reply = acl_reply(invocation.api->get(path), "fetching token");
+    return show_stored_token(invocation, reply.json);
 }
 
 int acl_token_self(const Invocation& invocation) {
@@ -194,24 +172,24 @@ int acl_token_self(const Invocation& invocation) {
             "The caller has a workload identity and no ACL token; `drover acl policy self` lists "
             "its policies");
     }
-    if (!reply) return report_acl_error("fetching self token", reply.error());
+    if (!reply) throw acl_error("fetching self token", reply.error());
     if (text(reply->json, "AccessorID") == "acls-disabled")
-        return report_acl_error("fetching self token", {Errc::unsupported, "ACL support disabled"});
+        throw acl_error("fetching self token", {Errc::unsupported, "ACL support disabled"});
     return show_stored_token(invocation, reply->json);
 }
 
 int acl_token_list(const Invocation& invocation) {
-    const auto reply = invocation.api->get("/v1/acl/tokens", paging(invocation.flags));
-    if (!reply) return report_acl_error("listing ACL tokens", reply.error());
-    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
+    const Reply reply = acl_reply(invocation.api->get("/v1/acl/tokens", paging(invocation.flags)),
+                                  "listing ACL tokens");
+    if (const auto code = print_as_asked(invocation, reply.json)) return *code;
     std::vector<Row> rows{Row{"Name", "Type", "Global", "Accessor ID", "Expired"}};
-    for (const JsonValue& token : elements(reply->json)) {
+    for (const JsonValue& token : elements(reply.json)) {
         rows.push_back(Row{text(token, "Name"), text(token, "Type"),
                            truth(token, "Global") ? "true" : "false", text(token, "AccessorID"),
                            token_has_expired(token) ? "true" : "false"});
     }
     std::cout << (rows.size() == 1 ? "No tokens found\n" : columns(rows));
-    return tell_next_page(*reply);
+    return tell_next_page(reply);
 }
 
 std::vector<FlagSpec> with_token_flags(std::vector<FlagSpec> flags) {
@@ -239,7 +217,7 @@ int print_token(const Invocation& invocation, const JsonValue& token) {
     return code.value_or(0);
 }
 
-int report_acl_error(const std::string& doing, const Error& error) {
+CommandError acl_error(const std::string& doing, const Error& error) {
     constexpr std::pair<std::string_view, std::string_view> next_steps[]{
         {"ACL support disabled",
          "Access control is off. Write acl { enabled = true } into the configuration of every "
@@ -255,15 +233,12 @@ int report_acl_error(const std::string& doing, const Error& error) {
     // capability.
     if (error.message.ends_with("(Permission denied)"))
         message += "\nGive the secret of a token in NOMAD_TOKEN or with -token.";
-    return report_error(message);
+    return {message};
 }
 
-std::vector<FlagSpec> acl_list_flags() {
-    return {json_flag,
-            template_flag,
-            {"filter", true, "list only the results that match this filter expression"},
-            {"per-page", true, "maximum number of results per page"},
-            {"page-token", true, "pagination token that the previous page printed"}};
+Reply acl_reply(Result<Reply> reply, const std::string& doing) {
+    if (!reply) throw acl_error(doing, reply.error());
+    return std::move(*reply);
 }
 
 std::vector<Command> acl_token_commands() {
@@ -299,7 +274,7 @@ std::vector<Command> acl_token_commands() {
          .run = acl_token_info},
         {.names = {"acl token list"},
          .summary = "List tokens, without their secrets",
-         .flags = acl_list_flags(),
+         .flags = paged_list_flags(),
          .run = acl_token_list},
         {.names = {"acl token self"},
          .summary = "Show the token in use",

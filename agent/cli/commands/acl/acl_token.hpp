@@ -15,10 +15,9 @@ namespace drover::agent::cli {
 // formatting fails, the token is printed as text, because a new secret may never be shown again.
 int print_token(const Invocation& invocation, const schema::JsonValue& token);
 
-// Prints that the operation `doing` failed, with a remedy for known errors. Returns the exit code.
-int report_acl_error(const std::string& doing, const Error& error);
-
-// Returns -json, -t, and the flags for filtering and pagination.
-[[nodiscard]] std::vector<FlagSpec> acl_list_flags();
+// Returns the message that the operation `doing` failed, with a remedy for known errors.
+[[nodiscard]] CommandError acl_error(const std::string& doing, const Error& error);
+// Like or_fail(), with the message of acl_error().
+Reply acl_reply(Result<Reply> reply, const std::string& doing);
 
 }  // namespace drover::agent::cli

@@ -17,6 +17,7 @@
 #include "agent/crypto/digests.hpp"
 #include "agent/crypto/jwt.hpp"
 #include "engine/base/quoted.hpp"
+#include "engine/base/strings.hpp"
 #include "io/http/http_server.hpp"
 #include "io/net/address.hpp"
 #include "io/os/terminal.hpp"
@@ -29,10 +30,6 @@ using schema::JsonValue;
 constexpr const char* oidc_callback_path = "/oidc/callback";
 constexpr auto browser_timeout = std::chrono::minutes{10};  // lifetime of the OIDC state
 
-tl::unexpected<Error> login_mistake(std::string message) {
-    return fail(Errc::invalid_argument, std::move(message));
-}
-
 Result<JsonValue> method_to_log_in_with(const Invocation& invocation) {
     const auto methods = invocation.api->get("/v1/acl/auth-methods");
     if (!methods) return tl::unexpected{methods.error()};
@@ -44,27 +41,26 @@ Result<JsonValue> method_to_log_in_with(const Invocation& invocation) {
         names += (names.empty() ? "" : ", ") + text(method, "Name");
     }
     if (names.empty())
-        return login_mistake("there is no auth method; `drover acl auth-method create` adds one");
-    return login_mistake((name != nullptr ? "there is no auth method " + drover::quoted(*name)
-                                          : "no auth method is the default") +
-                         "; give -method one of these: " + names);
+        return fail(Errc::invalid_argument,
+                    "there is no auth method; `drover acl auth-method create` adds one");
+    return fail(Errc::invalid_argument,
+                (name != nullptr ? "there is no auth method " + drover::quoted(*name)
+                                 : "no auth method is the default") +
+                    "; give -method one of these: " + names);
 }
 
 // ---- JWT
 
-Result<Reply> log_in_with_jwt(const Invocation& invocation, const std::string& method) {
+Reply log_in_with_jwt(const Invocation& invocation, const std::string& method) {
     const std::string* const given = invocation.flags.value("login-token");
     if (given == nullptr)
-        return login_mistake("the auth method " + method +
-                             " takes a JWT; give it with -login-token");
-    auto token = given->starts_with('@') ? read_source(given->substr(1))
-                 : *given == "-"         ? read_source(*given)
-                                         : Result<std::string>{*given};
-    if (!token) return tl::unexpected{token.error()};
-    token->erase(0, token->find_first_not_of(" \t\r\n"));
-    token->erase(token->find_last_not_of(" \t\r\n") + 1);
-    return invocation.api->put(
-        "/v1/acl/login", JsonValue::Object{{"AuthMethodName", method}, {"LoginToken", *token}});
+        throw CommandError{"the auth method " + method + " takes a JWT; give it with -login-token"};
+    const std::string token = given->starts_with('@') ? or_fail(read_source(given->substr(1)))
+                              : *given == "-"         ? or_fail(read_source(*given))
+                                                      : *given;
+    const JsonValue request =
+        JsonValue::Object{{"AuthMethodName", method}, {"LoginToken", std::string{trimmed(token)}}};
+    return or_fail(invocation.api->put("/v1/acl/login", request));
 }
 
 // ---- OIDC
@@ -119,87 +115,82 @@ void open_in_browser(const std::string& url) {
 
 // Returns the URL's `state` parameter. The URL must be printable HTTP or HTTPS, because it is
 // written to the terminal and passed to another program.
-Result<std::string> state_of_auth_url(const std::string& url) {
+std::string state_of_auth_url(const std::string& url) {
     const bool is_plain = (url.starts_with("https://") || url.starts_with("http://")) &&
                           std::ranges::all_of(url, [](char c) { return c > ' ' && c <= '~'; });
     const auto target =
         io::parse_http_target("/" + url.substr(std::min(url.find('?'), url.size())));
     std::string state = is_plain && target ? parameter_text(target->query, "state") : "";
     if (state.empty())
-        return login_mistake("the server returned an invalid login URL for the provider");
+        throw CommandError{"the server returned an invalid login URL for the provider"};
     return state;
 }
 
-Result<Reply> log_in_with_oidc(const Invocation& invocation, const std::string& method) {
+Reply log_in_with_oidc(const Invocation& invocation, const std::string& method) {
     if (invocation.flags.value("login-token") != nullptr) {
-        return login_mistake(
-            "the auth method " + method +
-            " uses OIDC and takes no -login-token; name a JWT method with -method");
+        throw CommandError{"the auth method " + method +
+                           " uses OIDC and takes no -login-token; name a JWT method with -method"};
     }
-    const std::string* const given = invocation.flags.value("oidc-callback-addr");
     io::HttpServerOptions options;
-    options.listen = given != nullptr ? *given : "localhost:4649";
+    options.listen = invocation.flags.value_or("oidc-callback-addr", "localhost:4649");
     options.threads = 1;
     options.connections_max = 64;
     options.body_bytes_max = 4096;
-    const auto wanted = io::split_address(options.listen);
-    if (!wanted) return login_mistake("-oidc-callback-addr: " + wanted.error().message);
+    const auto wanted = or_fail(io::split_address(options.listen), "-oidc-callback-addr");
     // Listen on 127.0.0.1, which every machine has. Browsers try both IPv4 and IPv6 for localhost.
-    if (wanted->host == "localhost") options.listen = "127.0.0.1:" + wanted->port;
+    if (wanted.host == "localhost") options.listen = "127.0.0.1:" + wanted.port;
     BrowserReturn browser;
-    const auto server = io::HttpServer::start(
-        options, [&](const io::HttpRequest& request, const io::HttpResponder& responder) {
-            browser.take(request, responder);
-        });
-    if (!server) return login_mistake("-oidc-callback-addr: " + server.error().message);
-    const std::string bound = (*server)->address();
+    const auto server = or_fail(
+        io::HttpServer::start(
+            options, [&](const io::HttpRequest& request,
+                         const io::HttpResponder& responder) { browser.take(request, responder); }),
+        "-oidc-callback-addr");
+    const std::string bound = server->address();
     const auto port = static_cast<std::uint16_t>(std::stoul(bound.substr(bound.rfind(':') + 1)));
 
     JsonValue request = JsonValue::Object{
         {"AuthMethodName", method},
-        {"RedirectURI", "http://" + io::join_address(wanted->host, port) + oidc_callback_path},
+        {"RedirectURI", "http://" + io::join_address(wanted.host, port) + oidc_callback_path},
         {"ClientNonce", jwt::to_base64url(agent::login::random_bytes(32))}};
-    const auto begun = invocation.api->put("/v1/acl/oidc/auth-url", request);
-    if (!begun) return begun;
-    const std::string url = text(begun->json, "AuthURL");
-    const auto state = state_of_auth_url(url);
-    if (!state) return tl::unexpected{state.error()};
-    browser.expect(*state);
+    const Reply begun = or_fail(invocation.api->put("/v1/acl/oidc/auth-url", request));
+    const std::string url = text(begun.json, "AuthURL");
+    const std::string state = state_of_auth_url(url);
+    browser.expect(state);
     std::cerr << "Log in with your browser at this address:\n\n    " << url << "\n\n";
     open_in_browser(url);
 
     const auto query = browser.wait();
-    if (!query) return login_mistake("the browser login was not completed within 10 minutes");
+    if (!query) throw CommandError{"the browser login was not completed within 10 minutes"};
     // Give the browser time to receive the response before the listener closes.
     std::this_thread::sleep_for(std::chrono::milliseconds{100});
     if (const std::string error = parameter_text(*query, "error"); !error.empty()) {
-        return login_mistake("the provider refused with " + drover::quoted(error) + ": " +
-                             drover::quoted(parameter_text(*query, "error_description")));
+        throw CommandError{"the provider refused with " + drover::quoted(error) + ": " +
+                           drover::quoted(parameter_text(*query, "error_description"))};
     }
-    request.set("State", *state);
+    request.set("State", state);
     request.set("Code", parameter_text(*query, "code"));
     request.set("Iss", parameter_text(*query, "iss"));
     // Use a new connection: the agent may have closed the idle one, and a PUT is never retried.
-    auto api = ApiClient::create(invocation.flags);
-    if (!api) return tl::unexpected{api.error()};
-    return api->put("/v1/acl/oidc/complete-auth", request);
+    auto api = or_fail(ApiClient::create(invocation.flags));
+    return or_fail(api.put("/v1/acl/oidc/complete-auth", request));
 }
 
 int log_in(const Invocation& invocation) {
     const auto method = method_to_log_in_with(invocation);
-    if (!method) return report_acl_error("logging in", method.error());
+    if (!method) throw acl_error("logging in", method.error());
     const std::string name = text(*method, "Name"), type = text(*method, "Type");
     if (const std::string* given = invocation.flags.value("type");
         given != nullptr && ::strcasecmp(given->c_str(), type.c_str()) != 0) {
         return report_error("Error logging in: the auth method " + name + " has the type " + type +
                             ", not " + drover::quoted(*given) + "; leave -type out");
     }
-    const auto reply =
-        type == "JWT" ? log_in_with_jwt(invocation, name) : log_in_with_oidc(invocation, name);
-    if (!reply) return report_error("Error logging in: " + reply.error().message);
+    const Reply reply = in_context("Error logging in", [&] {
+        return type == "JWT" ? log_in_with_jwt(invocation, name)
+                             : log_in_with_oidc(invocation, name);
+    });
     if (!invocation.flags.on("json") && invocation.flags.value("t") == nullptr)
         std::cout << "Successfully logged in via " << type << " and " << name << "\n\n";
-    return print_token(invocation, reply->json);
+    return print_token(invocation, reply.json);
 }
 
 }  // namespace

@@ -21,8 +21,6 @@ namespace {
 
 using schema::JsonValue;
 
-std::int64_t mebibytes(std::int64_t count) { return count << 20; }
-
 std::string task_addresses(const JsonValue& resources) {
     std::string addresses;
     for (const auto& network : list(resources, "Networks")) {
@@ -147,92 +145,91 @@ void print_allocation_waits(ApiClient& api, const JsonValue& allocation) {
 int alloc_status(const Invocation& invocation) {
     const bool verbose = invocation.flags.on("verbose");
     if (invocation.arguments().empty()) {
-        const auto reply = invocation.api->list("/v1/allocations");
-        if (!reply) return report_error("Error querying allocations: " + reply.error().message);
-        if (const auto code = print_as_asked(invocation, reply->json)) return *code;
-        std::cout << allocation_rows(reply->json, verbose);
+        const Reply reply =
+            or_fail(invocation.api->list("/v1/allocations"), "Error querying allocations");
+        if (const auto code = print_as_asked(invocation, reply.json)) return *code;
+        std::cout << allocation_rows(reply.json, verbose);
         return 0;
     }
-    const auto allocation = find_allocation(invocation, invocation.arguments()[0]);
-    if (!allocation) return 1;
-    if (const auto code = print_as_asked(invocation, *allocation)) return *code;
+    const JsonValue allocation = find_allocation(invocation, invocation.arguments()[0]);
+    if (const auto code = print_as_asked(invocation, allocation)) return *code;
     std::vector<std::pair<std::string, std::string>> pairs{
-        {"ID", text(*allocation, "ID")},
-        {"Eval ID", short_id(text(*allocation, "EvalID"), verbose)},
-        {"Name", text(*allocation, "Name")},
-        {"Node ID", short_id(text(*allocation, "NodeID"), verbose)},
-        {"Node Name", text(*allocation, "NodeName")},
-        {"Job ID", text(*allocation, "JobID")},
-        {"Job Version", std::to_string(integer(at(*allocation, "Job"), "Version"))},
-        {"Client Status", text(*allocation, "ClientStatus")},
-        {"Client Description", text(*allocation, "ClientDescription")},
-        {"Desired Status", text(*allocation, "DesiredStatus")},
-        {"Desired Description", text(*allocation, "DesiredDescription")},
-        {"Created", age_text(integer(*allocation, "CreateTime"), verbose)},
-        {"Modified", age_text(integer(*allocation, "ModifyTime"), verbose)}};
-    const std::string deployment = text(*allocation, "DeploymentID");
+        {"ID", text(allocation, "ID")},
+        {"Eval ID", short_id(text(allocation, "EvalID"), verbose)},
+        {"Name", text(allocation, "Name")},
+        {"Node ID", short_id(text(allocation, "NodeID"), verbose)},
+        {"Node Name", text(allocation, "NodeName")},
+        {"Job ID", text(allocation, "JobID")},
+        {"Job Version", std::to_string(integer(at(allocation, "Job"), "Version"))},
+        {"Client Status", text(allocation, "ClientStatus")},
+        {"Client Description", text(allocation, "ClientDescription")},
+        {"Desired Status", text(allocation, "DesiredStatus")},
+        {"Desired Description", text(allocation, "DesiredDescription")},
+        {"Created", age_text(integer(allocation, "CreateTime"), verbose)},
+        {"Modified", age_text(integer(allocation, "ModifyTime"), verbose)}};
+    const std::string deployment = text(allocation, "DeploymentID");
     if (!deployment.empty()) {
-        const JsonValue& health = at(at(*allocation, "DeploymentStatus"), "Healthy");
+        const JsonValue& health = at(at(allocation, "DeploymentStatus"), "Healthy");
         pairs.emplace_back("Deployment ID", short_id(deployment, verbose));
         pairs.emplace_back("Deployment Health", health.boolean() == nullptr ? "unset"
                                                 : *health.boolean()         ? "healthy"
                                                                             : "unhealthy");
-        if (truth(at(*allocation, "DeploymentStatus"), "Canary"))
+        if (truth(at(allocation, "DeploymentStatus"), "Canary"))
             pairs.emplace_back("Canary", "true");
     }
     for (const auto& [name, key] : {std::pair{"Replacement Alloc ID", "NextAllocation"},
                                     std::pair{"Surge For Alloc ID", "SurgeFor"},
                                     std::pair{"Previous Alloc ID", "PreviousAllocation"}}) {
-        const std::string other = text(*allocation, key);
+        const std::string other = text(allocation, key);
         if (!other.empty()) pairs.emplace_back(name, short_id(other, verbose));
     }
     const JobOf job_of = ask_for_jobs(*invocation.api);
-    if (const std::string by = text(*allocation, "PreemptedByAllocation"); !by.empty()) {
+    if (const std::string by = text(allocation, "PreemptedByAllocation"); !by.empty()) {
         pairs.emplace_back("Preempted By", allocation_and_job(by, job_of, verbose));
     }
     std::string preempted;
-    for (const auto& id : list(*allocation, "PreemptedAllocations")) {
+    for (const auto& id : list(allocation, "PreemptedAllocations")) {
         if (id.text() == nullptr) continue;
         preempted +=
             (preempted.empty() ? "" : ", ") + allocation_and_job(*id.text(), job_of, verbose);
     }
     if (!preempted.empty()) pairs.emplace_back("Preempted Allocs", preempted);
     std::cout << key_values(pairs);
-    print_allocation_waits(*invocation.api, *allocation);
-    print_tasks(invocation, *allocation);
+    print_allocation_waits(*invocation.api, allocation);
+    print_tasks(invocation, allocation);
     if (verbose)
         std::cout << "\nPlacement Metrics\n"
-                  << placement_metrics(at(*allocation, "Metrics"), "  * ");
+                  << placement_metrics(at(allocation, "Metrics"), "  * ");
     return 0;
 }
 
 int alloc_stop(const Invocation& invocation) {
-    const auto allocation = find_allocation(invocation, invocation.arguments()[0]);
-    if (!allocation) return 1;
+    const JsonValue allocation = find_allocation(invocation, invocation.arguments()[0]);
     Parameters parameters;
     if (invocation.flags.on("no-shutdown-delay"))
         parameters.emplace_back("no_shutdown_delay", "true");
     if (invocation.flags.on("reschedule")) parameters.emplace_back("reschedule", "true");
     if (invocation.flags.on("force")) parameters.emplace_back("force", "true");
-    const auto reply = invocation.api->put("/v1/allocation/" + text(*allocation, "ID") + "/stop",
-                                           JsonValue{}, parameters);
-    if (!reply) return report_error("Error stopping allocation: " + reply.error().message);
+    const Reply reply =
+        or_fail(invocation.api->put("/v1/allocation/" + text(allocation, "ID") + "/stop",
+                                    JsonValue{}, parameters),
+                "Error stopping allocation");
     // An agent that does not know the parameter passes an ordinary stop on.
-    if (invocation.flags.on("force") && !truth(reply->json, "IsForced")) {
+    if (invocation.flags.on("force") && !truth(reply.json, "IsForced")) {
         return report_error(
             "Error stopping allocation: the agent at " + invocation.api->address() +
             " cannot force a stop, and has ordered an ordinary one. Ask an agent of Drover 0.6.0 "
             "or later, or use `alloc stop -no-shutdown-delay` and `alloc signal -s SIGKILL`");
     }
-    if (const std::string warning = text(reply->json, "Warning"); !warning.empty())
+    if (const std::string warning = text(reply.json, "Warning"); !warning.empty())
         std::cerr << "Warning: " << on_one_line(warning) << "\n";
-    const std::string evaluation = text(reply->json, "EvalID");
+    const std::string evaluation = text(reply.json, "EvalID");
     if (invocation.flags.on("detach")) {
         std::cout << evaluation << "\n";
         return 0;
     }
     return monitor_if_allowed(*invocation.api, evaluation,
-                              {invocation.flags.on("verbose"), false, text(*allocation, "ID")});
+                              {invocation.flags.on("verbose"), false, text(allocation, "ID")});
 }
 
 }  // namespace

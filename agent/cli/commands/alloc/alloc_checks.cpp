@@ -34,13 +34,12 @@ void print_check(const JsonValue& check, bool verbose) {
 }
 
 int alloc_checks(const Invocation& invocation) {
-    const auto allocation = find_allocation(invocation, invocation.arguments()[0]);
-    if (!allocation) return 1;
-    const auto reply =
-        invocation.api->get("/v1/client/allocation/" + text(*allocation, "ID") + "/checks");
-    if (!reply) return report_error("Error querying the checks: " + reply.error().message);
-    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
-    const JsonValue::Object* const checks = reply->json.object();
+    const JsonValue allocation = find_allocation(invocation, invocation.arguments()[0]);
+    const Reply reply =
+        or_fail(invocation.api->get("/v1/client/allocation/" + text(allocation, "ID") + "/checks"),
+                "Error querying the checks");
+    if (const auto code = print_as_asked(invocation, reply.json)) return *code;
+    const JsonValue::Object* const checks = reply.json.object();
     const std::size_t count = checks == nullptr ? 0 : checks->size();
     std::cout << "Status of " << count << " Nomad Service Checks\n";
     for (std::size_t i = 0; i < count; ++i)

@@ -13,29 +13,13 @@ namespace {
 using schema::JsonValue;
 
 int alloc_exec(const Invocation& invocation) {
-    const auto options = session_options(invocation.flags);
-    if (!options) return 1;
-    const auto allocation = allocation_to_act_on(invocation, "alloc exec");
-    if (!allocation) return 1;
-    const std::string* const named = invocation.flags.value("task");
-    const std::string task = task_to_act_on(named == nullptr ? "" : *named, *allocation);
-    if (task.empty()) return 1;
+    const SessionOptions options = session_options(invocation.flags);
+    const JsonValue allocation = allocation_to_act_on(invocation, "alloc exec");
+    const std::string task = task_to_act_on(invocation.flags.value_or("task", ""), allocation);
     const auto& arguments = invocation.arguments();
-    JsonValue::Array command;
-    for (auto one = arguments.begin() + 1; one != arguments.end(); ++one)
-        command.emplace_back(*one);
-    return run_session(*invocation.api,
-                       "/v1/client/allocation/" + text(*allocation, "ID") + "/exec",
-                       {{"task", task}, {"command", schema::print_json(command)}}, *options);
-}
-
-std::vector<FlagSpec> exec_flags() {
-    std::vector<FlagSpec> flags{
-        {"task", true, "task to run the command in, if the allocation has several tasks"},
-        for_job_flag,
-        of_group_flag};
-    flags.insert(flags.end(), session_flags().begin(), session_flags().end());
-    return flags;
+    const JsonValue::Array command(arguments.begin() + 1, arguments.end());
+    return run_session(*invocation.api, "/v1/client/allocation/" + text(allocation, "ID") + "/exec",
+                       {{"task", task}, {"command", schema::print_json(command)}}, options);
 }
 
 }  // namespace
@@ -48,7 +32,11 @@ std::vector<Command> alloc_exec_commands() {
                  "The command runs with the task's files, environment, user and resource limits. "
                  "The command is terminated when the task stops or when `alloc exec` exits.",
              .exits = "the command's exit code, or 1 if the command could not be started",
-             .flags = exec_flags(),
+             .flags = joined_flags(
+                 {{"task", true, "task to run the command in, if the allocation has several tasks"},
+                  for_job_flag,
+                  of_group_flag},
+                 session_flags()),
              .run = alloc_exec,
              .runs_another = true}};
 }

@@ -1,6 +1,5 @@
 // `alloc fs`: lists and prints the files in an allocation directory.
 #include <algorithm>
-#include <charconv>
 #include <iostream>
 
 #include "agent/cli/allocations/allocation.hpp"
@@ -17,8 +16,6 @@ namespace drover::agent::cli {
 namespace {
 
 using schema::JsonValue;
-
-// The search for the last lines of a file stops after this many bytes.
 
 // Replaces control characters. Tasks choose their file names, which could hold terminal escapes.
 std::string printable(std::string name) {
@@ -48,41 +45,39 @@ int print_files(const Invocation& invocation, const JsonValue::Array& files) {
 int print_content(const Invocation& invocation, const std::string& allocation,
                   const std::string& path, std::int64_t size) {
     const auto start_of = [&](std::int64_t bytes) { return size - std::min(bytes, size); };
-    const auto tail = tail_bytes(invocation.flags, [&](std::int64_t bytes, const auto& receiver) {
-        return invocation.api->stream("/v1/client/fs/readat/" + allocation,
-                                      {{"path", path},
-                                       {"offset", std::to_string(start_of(bytes))},
-                                       {"limit", std::to_string(size - start_of(bytes))}},
-                                      receiver);
-    });
-    if (!tail) return report_error("Error reading file: " + tail.error().message);
-    const std::int64_t start = start_of(tail->value_or(size));
+    const auto tail =
+        or_fail(tail_bytes(invocation.flags,
+                           [&](std::int64_t bytes, const auto& receiver) {
+                               return invocation.api->stream(
+                                   "/v1/client/fs/readat/" + allocation,
+                                   {{"path", path},
+                                    {"offset", std::to_string(start_of(bytes))},
+                                    {"limit", std::to_string(size - start_of(bytes))}},
+                                   receiver);
+                           }),
+                "Error reading file");
+    const std::int64_t start = start_of(tail.value_or(size));
     const auto done =
         invocation.api->stream("/v1/client/fs/stream/" + allocation,
                                {{"path", path},
                                 {"plain", "true"},
                                 {"offset", std::to_string(start)},
                                 {"follow", invocation.flags.on("f") ? "true" : "false"}},
-                               [](std::string_view piece) {
-                                   raw_output() << piece << std::flush;
-                                   return raw_output().good();
-                               });
+                               write_chunk);
     return done ? 0 : report_error("Error reading file: " + done.error().message);
 }
 
 int alloc_fs(const Invocation& invocation) {
-    const auto allocation = allocation_to_act_on(invocation, "alloc fs");
-    if (!allocation) return 1;
-    const std::string id = text(*allocation, "ID");
+    const JsonValue allocation = allocation_to_act_on(invocation, "alloc fs");
+    const std::string id = text(allocation, "ID");
     const std::string path = invocation.arguments().size() == 2 ? invocation.arguments()[1] : "/";
-    const auto file = invocation.api->get("/v1/client/fs/stat/" + id, {{"path", path}});
-    if (!file) return report_error(file.error().message);
-    if (invocation.flags.on("stat")) return print_files(invocation, {file->json});
-    if (!truth(file->json, "IsDir"))
-        return print_content(invocation, id, path, integer(file->json, "Size"));
-    const auto files = invocation.api->get("/v1/client/fs/ls/" + id, {{"path", path}});
-    if (!files) return report_error("Error listing files: " + files.error().message);
-    return print_files(invocation, elements(files->json));
+    const Reply file = or_fail(invocation.api->get("/v1/client/fs/stat/" + id, {{"path", path}}));
+    if (invocation.flags.on("stat")) return print_files(invocation, {file.json});
+    if (!truth(file.json, "IsDir"))
+        return print_content(invocation, id, path, integer(file.json, "Size"));
+    const Reply files = or_fail(invocation.api->get("/v1/client/fs/ls/" + id, {{"path", path}}),
+                                "Error listing files");
+    return print_files(invocation, elements(files.json));
 }
 
 }  // namespace

@@ -20,10 +20,6 @@ std::string task_for_logs(const Invocation& invocation, const schema::JsonValue&
                           allocation);
 }
 
-bool write_to_stdout(std::string_view piece) {
-    return (raw_output() << piece << std::flush).good();
-}
-
 bool write_to_stderr(std::string_view piece) {
     return std::fwrite(piece.data(), 1, piece.size(), stderr) == piece.size();
 }
@@ -50,12 +46,11 @@ int exit_code_of_log(const Result<void>& done) {
 }
 
 int follow_both_logs(const Invocation& invocation, const TaskLog& output) {
-    auto second = ApiClient::create(invocation.flags);
-    if (!second) return report_error(second.error().message);
+    auto second = or_fail(ApiClient::create(invocation.flags));
     const TaskLog errors{output.allocation, output.task, "stderr"};
     auto other = std::async(std::launch::async,
-                            [&] { return errors.read(*second, {}, true, write_to_stderr); });
-    const int code = exit_code_of_log(output.read(*invocation.api, {}, true, write_to_stdout));
+                            [&] { return errors.read(second, {}, true, write_to_stderr); });
+    const int code = exit_code_of_log(output.read(*invocation.api, {}, true, write_chunk));
     // The other request cannot be cancelled, and lasts as long as the task.
     if (code != 0 || !raw_output().good()) std::_Exit(code);
     return exit_code_of_log(other.get());
@@ -63,9 +58,8 @@ int follow_both_logs(const Invocation& invocation, const TaskLog& output) {
 
 int alloc_logs(const Invocation& invocation) {
     const Flags& flags = invocation.flags;
-    const auto allocation = allocation_to_act_on(invocation, "alloc logs");
-    if (!allocation) return 1;
-    const TaskLog log{text(*allocation, "ID"), task_for_logs(invocation, *allocation),
+    const schema::JsonValue allocation = allocation_to_act_on(invocation, "alloc logs");
+    const TaskLog log{text(allocation, "ID"), task_for_logs(invocation, allocation),
                       flags.on("stderr") ? "stderr" : "stdout"};
     if (log.task.empty()) return 1;
     if (flags.on("f") && !flags.on("stdout") && !flags.on("stderr") && !has_tail_flag(flags))
@@ -74,7 +68,7 @@ int alloc_logs(const Invocation& invocation) {
         return log.read(*invocation.api, bytes, false, receiver);
     });
     if (!tail) return exit_code_of_log(tl::unexpected{tail.error()});
-    return exit_code_of_log(log.read(*invocation.api, *tail, flags.on("f"), write_to_stdout));
+    return exit_code_of_log(log.read(*invocation.api, *tail, flags.on("f"), write_chunk));
 }
 
 }  // namespace

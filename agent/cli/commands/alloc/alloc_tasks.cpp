@@ -19,10 +19,9 @@ std::string named_task(const Invocation& invocation) {
 }
 
 int tell(const Invocation& invocation, const std::string& what, const JsonValue& request) {
-    const auto allocation = allocation_to_act_on(invocation, "alloc " + what);
-    if (!allocation) return 1;
+    const JsonValue allocation = allocation_to_act_on(invocation, "alloc " + what);
     const auto reply = invocation.api->put(
-        "/v1/client/allocation/" + text(*allocation, "ID") + "/" + what, request);
+        "/v1/client/allocation/" + text(allocation, "ID") + "/" + what, request);
     return reply ? 0
                  : report_error("Failed to " + (what == "gc" ? "collect" : what) +
                                 " allocation: " + reply.error().message);
@@ -37,21 +36,19 @@ int alloc_restart(const Invocation& invocation) {
 }
 
 int alloc_signal(const Invocation& invocation) {
-    const auto* const given = invocation.flags.value("s");
     return tell(invocation, "signal",
                 JsonValue::Object{{"Task", named_task(invocation)},
-                                  {"Signal", given != nullptr ? *given : std::string{"SIGKILL"}}});
+                                  {"Signal", invocation.flags.value_or("s", "SIGKILL")}});
 }
 
 int show_hours(const Invocation& invocation) {
-    const auto allocation = allocation_to_act_on(invocation, "alloc pause");
-    if (!allocation) return 1;
-    const std::string task = task_to_act_on(named_task(invocation), *allocation);
-    if (task.empty()) return 1;
-    const auto reply = invocation.api->get(
-        "/v1/client/allocation/" + text(*allocation, "ID") + "/pause", {{"task", task}});
-    if (!reply) return report_error("Error getting task pause state: " + reply.error().message);
-    std::cout << "Pause state: \"" << text(reply->json, "ScheduleState") << "\"\n";
+    const JsonValue allocation = allocation_to_act_on(invocation, "alloc pause");
+    const std::string task = task_to_act_on(named_task(invocation), allocation);
+    const Reply reply =
+        or_fail(invocation.api->get("/v1/client/allocation/" + text(allocation, "ID") + "/pause",
+                                    {{"task", task}}),
+                "Error getting task pause state");
+    std::cout << "Pause state: \"" << text(reply.json, "ScheduleState") << "\"\n";
     return 0;
 }
 

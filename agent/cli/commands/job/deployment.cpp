@@ -14,7 +14,7 @@ namespace {
 
 using schema::JsonValue;
 
-std::optional<JsonValue> find_deployment(const Invocation& invocation) {
+JsonValue find_deployment(const Invocation& invocation) {
     return find_by_prefix(invocation, "/v1/deployments", "/v1/deployment/", "deployment",
                           invocation.arguments()[0]);
 }
@@ -26,8 +26,6 @@ bool waits_for_promotion(const JsonValue& state) {
 }
 
 namespace {
-
-std::string word(bool value) { return value ? "true" : "false"; }
 
 // Columns that say the same of every group are left out: reverting, and what belongs to canaries.
 std::string group_rows(const JsonValue& deployment) {
@@ -48,8 +46,8 @@ std::string group_rows(const JsonValue& deployment) {
     for (const auto& [group, state] : groups) {
         const bool canaries = integer(state, "DesiredCanaries") > 0;
         Row row{group};
-        if (reverts) row.push_back(word(truth(state, "AutoRevert")));
-        if (has_canaries) row.push_back(canaries ? word(truth(state, "Promoted")) : "N/A");
+        if (reverts) row.push_back(truth_text(state, "AutoRevert"));
+        if (has_canaries) row.push_back(canaries ? truth_text(state, "Promoted") : "N/A");
         row.push_back(std::to_string(integer(state, "DesiredTotal")));
         if (has_canaries) row.push_back(std::to_string(integer(state, "DesiredCanaries")));
         for (const char* name : {"PlacedAllocs", "HealthyAllocs", "UnhealthyAllocs"})
@@ -61,23 +59,12 @@ std::string group_rows(const JsonValue& deployment) {
     return columns(rows);
 }
 
-// Sends the change, and returns what was answered; reports what went wrong.
-std::optional<JsonValue> change(const Invocation& invocation, const std::string& id,
-                                const std::string& what, JsonValue::Object body) {
+// Sends the change, and returns what was answered.
+JsonValue change(const Invocation& invocation, const std::string& id, const std::string& what,
+                 JsonValue::Object body) {
     body.emplace_back("DeploymentID", id);
-    auto reply =
-        invocation.api->put("/v1/deployment/" + what + "/" + id, JsonValue{std::move(body)});
-    if (reply) return std::move(reply->json);
-    report_error("Error changing deployment: " + reply.error().message);
-    return std::nullopt;
-}
-
-// What came of a change is followed, unless nobody wants to know.
-int follow(const Invocation& invocation, const JsonValue& written) {
-    const std::string evaluation = text(written, "EvalID");
-    if (evaluation.empty() || invocation.flags.on("detach")) return 0;
-    std::cout << "\n";
-    return monitor_if_allowed(*invocation.api, evaluation, {invocation.flags.on("verbose"), false});
+    const std::string path = "/v1/deployment/" + what + "/" + id;
+    return or_fail(invocation.api->put(path, std::move(body)), "Error changing deployment").json;
 }
 
 std::string named(const Invocation& invocation, const JsonValue& deployment) {
@@ -94,13 +81,10 @@ int promote_deployment(const Invocation& invocation, const std::string& id) {
     if (groups.empty()) {
         body.emplace_back("All", true);
     } else {
-        JsonValue::Array list;
-        for (const auto& group : groups) list.emplace_back(group);
-        body.emplace_back("Groups", std::move(list));
+        body.emplace_back("Groups", JsonValue::Array(groups.begin(), groups.end()));
     }
-    const auto written = change(invocation, id, "promote", std::move(body));
-    if (!written) return 1;
-    const std::string evaluation = text(*written, "EvalID");
+    const JsonValue written = change(invocation, id, "promote", std::move(body));
+    const std::string evaluation = text(written, "EvalID");
     if (evaluation.empty() || invocation.flags.on("detach")) {
         if (!evaluation.empty()) std::cout << "Evaluation ID: " << evaluation << "\n";
         return 0;
@@ -134,72 +118,64 @@ std::string deployment_text(const JsonValue& deployment, bool verbose) {
 namespace {
 
 int deployment_list(const Invocation& invocation) {
-    const auto reply = invocation.api->list("/v1/deployments", paging(invocation.flags));
-    if (!reply) return report_error("Error retrieving deployments: " + reply.error().message);
-    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
-    std::cout << deployment_rows(reply->json, invocation.flags.on("verbose"));
+    const Reply reply = or_fail(invocation.api->list("/v1/deployments", paging(invocation.flags)),
+                                "Error retrieving deployments");
+    if (const auto code = print_as_asked(invocation, reply.json)) return *code;
+    std::cout << deployment_rows(reply.json, invocation.flags.on("verbose"));
     return 0;
 }
 
 int deployment_status(const Invocation& invocation) {
     if (invocation.arguments().empty()) return deployment_list(invocation);
-    const auto deployment = find_deployment(invocation);
-    if (!deployment) return 1;
-    if (const auto code = print_as_asked(invocation, *deployment)) return *code;
+    const JsonValue deployment = find_deployment(invocation);
+    if (const auto code = print_as_asked(invocation, deployment)) return *code;
     const bool verbose = invocation.flags.on("verbose");
-    std::cout << deployment_text(*deployment, verbose);
-    if (truth(*deployment, "IsMultiregion")) {
-        const auto job = invocation.api->get("/v1/job/" + segment(text(*deployment, "JobID")),
-                                             {{"namespace", text(*deployment, "Namespace")}});
-        if (job && integer(job->json, "Version") == integer(*deployment, "JobVersion"))
+    std::cout << deployment_text(deployment, verbose);
+    if (truth(deployment, "IsMultiregion")) {
+        const auto job = invocation.api->get(job_path(text(deployment, "JobID")),
+                                             {{"namespace", text(deployment, "Namespace")}});
+        if (job && integer(job->json, "Version") == integer(deployment, "JobVersion"))
             std::cout << region_table(*invocation.api, job->json, verbose);
     }
     if (!invocation.flags.on("monitor")) return 0;
     std::cout << "\n";
-    return monitor_deployment(*invocation.api, text(*deployment, "ID"), verbose);
+    return monitor_deployment(*invocation.api, text(deployment, "ID"), verbose);
 }
 
 int deployment_promote(const Invocation& invocation) {
-    const auto deployment = find_deployment(invocation);
-    return deployment ? promote_deployment(invocation, text(*deployment, "ID")) : 1;
+    return promote_deployment(invocation, text(find_deployment(invocation), "ID"));
 }
 
 int deployment_fail(const Invocation& invocation) {
-    const auto deployment = find_deployment(invocation);
-    if (!deployment) return 1;
-    const auto written = change(invocation, text(*deployment, "ID"), "fail", {});
-    if (!written) return 1;
-    std::cout << named(invocation, *deployment) << " failed";
-    if (at(*written, "RevertedJobVersion").integer() != nullptr)
-        std::cout << "; the job goes back to version " << integer(*written, "RevertedJobVersion");
+    const JsonValue deployment = find_deployment(invocation);
+    const JsonValue written = change(invocation, text(deployment, "ID"), "fail", {});
+    std::cout << named(invocation, deployment) << " failed";
+    if (at(written, "RevertedJobVersion").integer() != nullptr)
+        std::cout << "; the job goes back to version " << integer(written, "RevertedJobVersion");
     std::cout << "\n";
-    return follow(invocation, *written);
+    return follow_evaluation(invocation, text(written, "EvalID"));
 }
 
 int deployment_pause(const Invocation& invocation) {
-    const auto deployment = find_deployment(invocation);
-    if (!deployment) return 1;
-    if (!change(invocation, text(*deployment, "ID"), "pause", {{"Pause", true}})) return 1;
-    std::cout << named(invocation, *deployment) << " paused\n";
+    const JsonValue deployment = find_deployment(invocation);
+    change(invocation, text(deployment, "ID"), "pause", {{"Pause", true}});
+    std::cout << named(invocation, deployment) << " paused\n";
     return 0;
 }
 
 int deployment_resume(const Invocation& invocation) {
-    const auto deployment = find_deployment(invocation);
-    if (!deployment) return 1;
-    const auto written = change(invocation, text(*deployment, "ID"), "pause", {{"Pause", false}});
-    if (!written) return 1;
-    std::cout << named(invocation, *deployment) << " resumed\n";
-    return follow(invocation, *written);
+    const JsonValue deployment = find_deployment(invocation);
+    const JsonValue written =
+        change(invocation, text(deployment, "ID"), "pause", {{"Pause", false}});
+    std::cout << named(invocation, deployment) << " resumed\n";
+    return follow_evaluation(invocation, text(written, "EvalID"));
 }
 
 int deployment_unblock(const Invocation& invocation) {
-    const auto deployment = find_deployment(invocation);
-    if (!deployment) return 1;
-    const auto written = change(invocation, text(*deployment, "ID"), "unblock", {});
-    if (!written) return 1;
-    std::cout << named(invocation, *deployment) << " unblocked\n";
-    return follow(invocation, *written);
+    const JsonValue deployment = find_deployment(invocation);
+    const JsonValue written = change(invocation, text(deployment, "ID"), "unblock", {});
+    std::cout << named(invocation, deployment) << " unblocked\n";
+    return follow_evaluation(invocation, text(written, "EvalID"));
 }
 
 }  // namespace
@@ -208,10 +184,7 @@ std::vector<Command> deployment_commands() {
     return {
         {.names = {"deployment list"},
          .summary = "List deployments",
-         .flags = {json_flag,
-                   template_flag,
-                   verbose_flag,
-                   {"filter", true, "list only the results that match this filter expression"}},
+         .flags = {json_flag, template_flag, verbose_flag, filter_flag},
          .run = deployment_list},
         {.names = {"deployment status"},
          .usage = "[options] [deployment]",

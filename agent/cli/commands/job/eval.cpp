@@ -1,5 +1,7 @@
 // Evaluations: listed, shown with those around them, and deleted while they are paused.
+#include <algorithm>
 #include <iostream>
+#include <iterator>
 
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/jobs/monitor.hpp"
@@ -51,9 +53,10 @@ int report_deleted(const Result<Reply>& reply) {
 }
 
 int delete_by_filter(const Invocation& invocation, const std::string& filter) {
-    const auto counted = invocation.api->get("/v1/evaluations/count", {{"filter", filter}});
-    if (!counted) return report_error("Error counting evaluations: " + counted.error().message);
-    const std::int64_t count = integer(counted->json, "Count");
+    const Reply counted =
+        or_fail(invocation.api->get("/v1/evaluations/count", {{"filter", filter}}),
+                "Error counting evaluations");
+    const std::int64_t count = integer(counted.json, "Count");
     if (count == 0) {
         std::cout << "No evaluation matches the filter\n";
         return 0;
@@ -69,22 +72,18 @@ int delete_by_filter(const Invocation& invocation, const std::string& filter) {
 
 int eval_list(const Invocation& invocation) {
     const Flags& flags = invocation.flags;
-    Parameters parameters;
-    for (const auto& [flag, parameter] :
-         {std::pair{"job", "job"}, std::pair{"status", "status"}, std::pair{"filter", "filter"},
-          std::pair{"per-page", "per_page"}, std::pair{"page-token", "next_token"}}) {
-        if (const auto* value = flags.value(flag)) parameters.emplace_back(parameter, *value);
-    }
-    const auto reply = invocation.api->get("/v1/evaluations", parameters);
-    if (!reply) return report_error("Error querying evaluations: " + reply.error().message);
-    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
-    if (reply->json.array() == nullptr || reply->json.array()->empty()) {
+    Parameters parameters = flags.renamed({{"job", "job"}, {"status", "status"}});
+    std::ranges::copy(paging(flags), std::back_inserter(parameters));
+    const Reply reply =
+        or_fail(invocation.api->get("/v1/evaluations", parameters), "Error querying evaluations");
+    if (const auto code = print_as_asked(invocation, reply.json)) return *code;
+    if (reply.json.array() == nullptr || reply.json.array()->empty()) {
         std::cout << "No evals found\n";
         return 0;
     }
-    std::cout << evaluation_rows(*reply->json.array(), flags.on("verbose"));
-    if (!reply->next_token.empty()) {
-        std::cout << "\nThere are more; the next page: eval list -page-token " << reply->next_token
+    std::cout << evaluation_rows(*reply.json.array(), flags.on("verbose"));
+    if (!reply.next_token.empty()) {
+        std::cout << "\nThere are more; the next page: eval list -page-token " << reply.next_token
                   << "\n";
     }
     return 0;
@@ -92,16 +91,15 @@ int eval_list(const Invocation& invocation) {
 
 int eval_status(const Invocation& invocation) {
     const bool verbose = invocation.flags.on("verbose");
-    const auto found = find_by_prefix(invocation, "/v1/evaluations", "/v1/evaluation/",
-                                      "evaluation", invocation.arguments()[0]);
-    if (!found) return 1;
+    const JsonValue found = find_by_prefix(invocation, "/v1/evaluations", "/v1/evaluation/",
+                                           "evaluation", invocation.arguments()[0]);
     if (invocation.flags.on("monitor")) {
-        return monitor_evaluation(*invocation.api, text(*found, "ID"), {verbose, false});
+        return monitor_evaluation(*invocation.api, text(found, "ID"), {verbose, false});
     }
-    const auto reply =
-        invocation.api->get("/v1/evaluation/" + text(*found, "ID"), {{"related", "true"}});
-    if (!reply) return report_error("Error querying evaluation: " + reply.error().message);
-    const JsonValue& evaluation = reply->json;
+    const Reply reply =
+        or_fail(invocation.api->get("/v1/evaluation/" + text(found, "ID"), {{"related", "true"}}),
+                "Error querying evaluation");
+    const JsonValue& evaluation = reply.json;
     if (const auto code = print_as_asked(invocation, evaluation)) return *code;
     const auto& failed = object(evaluation, "FailedTGAllocs");
     std::vector<std::pair<std::string, std::string>> pairs{
@@ -139,10 +137,9 @@ int eval_delete(const Invocation& invocation) {
         return report_error("Name one evaluation, or give a -filter, and not both");
     }
     if (filter != nullptr) return delete_by_filter(invocation, *filter);
-    const auto found = find_by_prefix(invocation, "/v1/evaluations", "/v1/evaluation/",
-                                      "evaluation", invocation.arguments()[0]);
-    if (!found) return 1;
-    const std::string id = text(*found, "ID");
+    const JsonValue found = find_by_prefix(invocation, "/v1/evaluations", "/v1/evaluation/",
+                                           "evaluation", invocation.arguments()[0]);
+    const std::string id = text(found, "ID");
     if (invocation.arguments()[0] != id &&
         !confirms(invocation, "Are you sure you want to delete evaluation \"" + id + "\"?")) {
         std::cout << "Cancelling eval deletion\n";
@@ -174,8 +171,8 @@ std::vector<Command> eval_commands() {
                    {"status", true,
                     "list only evaluations with this status: blocked, pending, complete, failed or "
                     "canceled"},
-                   {"per-page", true, "maximum number of results per page"},
-                   {"page-token", true, "pagination token that the previous page printed"},
+                   per_page_flag,
+                   page_token_flag,
                    json_flag,
                    template_flag,
                    verbose_flag,

@@ -14,11 +14,6 @@ namespace {
 
 using schema::JsonValue;
 
-std::string given(const Invocation& invocation, const char* flag) {
-    const std::string* const value = invocation.flags.value(flag);
-    return value == nullptr ? std::string{} : *value;
-}
-
 int print_actions(const JsonValue::Array& actions) {
     std::vector<Row> rows{{"Action", "Task Group", "Task"}};
     for (const JsonValue& one : actions)
@@ -27,40 +22,34 @@ int print_actions(const JsonValue::Array& actions) {
     return 0;
 }
 
-// Returns the ID of the group's newest running allocation. Prints an error and returns an empty
-// string if no allocation is running.
+// Returns the ID of the group's newest running allocation.
 std::string running_allocation(const Invocation& invocation, const std::string& path,
                                const std::string& group) {
-    const auto reply = invocation.api->get(path + "/allocations");
-    if (!reply) {
-        report_error("Error retrieving allocations: " + reply.error().message);
-        return {};
-    }
+    const Reply reply =
+        or_fail(invocation.api->get(path + "/allocations"), "Error retrieving allocations");
     const JsonValue* newest = nullptr;
-    for (const JsonValue& one : elements(reply->json)) {
+    for (const JsonValue& one : elements(reply.json)) {
         if (text(one, "TaskGroup") != group || text(one, "ClientStatus") != "running") continue;
         if (newest == nullptr || integer(one, "CreateIndex") > integer(*newest, "CreateIndex"))
             newest = &one;
     }
     if (newest != nullptr) return text(*newest, "ID");
-    report_error("No allocation of group \"" + group + "\" is running");
-    return {};
+    throw CommandError{"No allocation of group \"" + group + "\" is running"};
 }
 
 int job_action(const Invocation& invocation) {
-    const std::string wanted_job = given(invocation, "job");
+    const std::string wanted_job = invocation.flags.value_or("job", "");
     if (wanted_job.empty())
         return report_error("-job is missing: name the job that defines the action");
-    const auto options = session_options(invocation.flags);
-    const auto job = options ? find_job(invocation, wanted_job) : std::nullopt;
-    if (!job) return 1;
-    const std::string path = "/v1/job/" + segment(text(*job, "ID"));
-    const auto reply = invocation.api->get(path + "/actions");
-    if (!reply) return report_error("Error retrieving actions: " + reply.error().message);
-    JsonValue::Array actions = elements(reply->json);
+    const SessionOptions options = session_options(invocation.flags);
+    const JsonValue job = find_job(invocation, wanted_job);
+    const std::string path = job_path(text(job, "ID"));
+    const Reply reply = or_fail(invocation.api->get(path + "/actions"), "Error retrieving actions");
+    JsonValue::Array actions = elements(reply.json);
     if (invocation.arguments().empty()) return print_actions(actions);
     const std::string& name = invocation.arguments()[0];
-    const std::string task = given(invocation, "task"), group = given(invocation, "group");
+    const std::string task = invocation.flags.value_or("task", ""),
+                      group = invocation.flags.value_or("group", "");
     std::erase_if(actions, [&](const JsonValue& one) {
         return text(one, "Name") != name || (!task.empty() && text(one, "TaskName") != task) ||
                (!group.empty() && text(one, "TaskGroupName") != group);
@@ -73,44 +62,36 @@ int job_action(const Invocation& invocation) {
         return report_error("Several tasks have the action \"" + name +
                             "\"; select one with -group and -task");
     }
-    std::string allocation = given(invocation, "alloc");
-    if (allocation.empty()) {
-        allocation = running_allocation(invocation, path, text(actions[0], "TaskGroupName"));
-    } else {
-        const auto found = find_allocation(invocation, allocation);
-        allocation = found ? text(*found, "ID") : "";
-    }
-    if (allocation.empty()) return 1;
+    const std::string prefix = invocation.flags.value_or("alloc", "");
+    const std::string allocation =
+        prefix.empty() ? running_allocation(invocation, path, text(actions[0], "TaskGroupName"))
+                       : text(find_allocation(invocation, prefix), "ID");
     return run_session(*invocation.api, path + "/action",
                        {{"action", name},
                         {"allocID", allocation},
                         {"task", text(actions[0], "TaskName")},
                         {"group", text(actions[0], "TaskGroupName")}},
-                       *options);
-}
-
-std::vector<FlagSpec> action_flags() {
-    std::vector<FlagSpec> flags{
-        {"job", true, "job that defines the action"},
-        {"group", true, "group to run the action in, if several groups define the action"},
-        {"task", true, "task to run the action in, if several tasks define the action"},
-        {"alloc", true,
-         "allocation to run the action in (default: the newest running allocation)"}};
-    flags.insert(flags.end(), session_flags().begin(), session_flags().end());
-    return flags;
+                       options);
 }
 
 }  // namespace
 
 std::vector<Command> job_action_commands() {
-    return {{.names = {"job action", "action"},
-             .usage = "[options] [action]",
-             .summary = "Run a job's action in a task, or list the job's actions",
-             .topic = "Launch",
-             .help = "An action is a command that a task defines in an action block.",
-             .exits = "the action's exit code, or 1 if the action could not be started",
-             .flags = action_flags(),
-             .run = job_action}};
+    return {
+        {.names = {"job action", "action"},
+         .usage = "[options] [action]",
+         .summary = "Run a job's action in a task, or list the job's actions",
+         .topic = "Launch",
+         .help = "An action is a command that a task defines in an action block.",
+         .exits = "the action's exit code, or 1 if the action could not be started",
+         .flags = joined_flags(
+             {{"job", true, "job that defines the action"},
+              {"group", true, "group to run the action in, if several groups define the action"},
+              {"task", true, "task to run the action in, if several tasks define the action"},
+              {"alloc", true,
+               "allocation to run the action in (default: the newest running allocation)"}},
+             session_flags()),
+         .run = job_action}};
 }
 
 }  // namespace drover::agent::cli

@@ -1,5 +1,4 @@
 // Commands that change a registered job: `job eval`, `promote`, `revert`, `scale`, `start`, `stop`.
-#include <charconv>
 #include <iostream>
 
 #include "agent/cli/command.hpp"
@@ -15,21 +14,11 @@ namespace {
 
 using schema::JsonValue;
 
-std::optional<std::int64_t> whole_number(const std::string& word) {
-    std::int64_t number = 0;
-    const char* const end = word.data() + word.size();
-    const auto [stop, error] = std::from_chars(word.data(), end, number);
-    if (error != std::errc{} || stop != end || number < 0) return std::nullopt;
-    return number;
-}
-
-std::string path_of(const std::string& id) { return "/v1/job/" + segment(id); }
-
 // Resolves a version number or a version tag to the version number.
 std::optional<std::int64_t> version_named(const Invocation& invocation, const std::string& id,
                                           const std::string& given) {
-    if (const auto number = whole_number(given)) return number;
-    const auto reply = invocation.api->get(path_of(id) + "/versions");
+    if (const auto number = parse_count(given)) return number;
+    const auto reply = invocation.api->get(job_path(id) + "/versions");
     if (!reply) return std::nullopt;
     for (const auto& version : list(reply->json, "Versions")) {
         const JsonValue& tag = at(version, "VersionTag");
@@ -55,8 +44,7 @@ int follow_change(const Invocation& invocation, const JsonValue& written,
     return monitor_if_allowed(*invocation.api, evaluation, {invocation.flags.on("verbose"), true});
 }
 
-// Returns the group from the arguments, or else the job's only group. Prints an error and returns
-// an empty string if the group is ambiguous.
+// Returns the group from the arguments, or else the job's only group.
 std::string group_to_scale(const Invocation& invocation, const JsonValue& job) {
     if (invocation.arguments().size() == 3) return invocation.arguments()[1];
     std::vector<std::string> groups;
@@ -64,32 +52,28 @@ std::string group_to_scale(const Invocation& invocation, const JsonValue& job) {
     if (groups.empty()) {
         // The token may not read the job. The scale status, which needs only read-job-scaling, also
         // lists the groups.
-        const auto status = invocation.api->get(path_of(text(job, "ID")) + "/scale");
-        if (!status) {
-            report_error("Error querying job: " + status.error().message);
-            return {};
-        }
-        for (const auto& [name, counts] : object(status->json, "TaskGroups"))
-            groups.push_back(name);
+        const Reply status = or_fail(invocation.api->get(job_path(text(job, "ID")) + "/scale"),
+                                     "Error querying job");
+        for (const auto& [name, counts] : object(status.json, "TaskGroups")) groups.push_back(name);
     }
     if (groups.size() == 1) return groups.front();
     std::string names;
     for (const std::string& name : groups) names += "\n  " + name;
-    report_error("Job \"" + text(job, "ID") + "\" has several groups; name one of them:\n" + names);
-    return {};
+    throw CommandError{"Job \"" + text(job, "ID") + "\" has several groups; name one of them:\n" +
+                       names};
 }
 
 int job_eval(const Invocation& invocation) {
-    const auto job = job_to_act_on(invocation, invocation.arguments()[0]);
-    if (!job) return 1;
-    const std::string id = text(*job, "ID");
+    const JsonValue job = job_to_act_on(invocation, invocation.arguments()[0]);
+    const std::string id = text(job, "ID");
     const bool force = invocation.flags.on("force-reschedule");
-    const auto reply = invocation.api->put(
-        path_of(id) + "/evaluate",
-        JsonValue::Object{{"JobID", id},
-                          {"EvalOptions", JsonValue::Object{{"ForceReschedule", force}}}});
-    if (!reply) return report_error("Error evaluating job: " + reply.error().message);
-    const std::string evaluation = text(reply->json, "EvalID");
+    const Reply reply = or_fail(
+        invocation.api->put(
+            job_path(id) + "/evaluate",
+            JsonValue::Object{{"JobID", id},
+                              {"EvalOptions", JsonValue::Object{{"ForceReschedule", force}}}}),
+        "Error evaluating job");
+    const std::string evaluation = text(reply.json, "EvalID");
     if (invocation.flags.on("detach")) {
         std::cout << "Created eval ID: \"" << short_id(evaluation, invocation.flags.on("verbose"))
                   << "\"\n";
@@ -99,67 +83,64 @@ int job_eval(const Invocation& invocation) {
 }
 
 int job_revert(const Invocation& invocation) {
-    const auto job = find_job(invocation, invocation.arguments()[0]);
-    if (!job) return 1;
+    const JsonValue job = find_job(invocation, invocation.arguments()[0]);
     const std::string& given = invocation.arguments()[1];
-    const std::string id = text(*job, "ID");
+    const std::string id = text(job, "ID");
     const auto version = version_named(invocation, id, given);
     if (!version) {
         return report_error("\"" + given +
                             "\" is not a version: give a number or a tag that `job history` shows");
     }
-    const auto reply =
-        invocation.api->put(path_of(id) + "/revert",
+    const Reply reply = or_fail(
+        invocation.api->put(job_path(id) + "/revert",
                             JsonValue::Object{{"JobID", id},
                                               {"JobVersion", *version},
-                                              {"EnforcePriorVersion", integer(*job, "Version")}});
-    if (!reply) return report_error("Error reverting job: " + reply.error().message);
-    return follow_change(invocation, reply->json, *job);
+                                              {"EnforcePriorVersion", integer(job, "Version")}}),
+        "Error reverting job");
+    return follow_change(invocation, reply.json, job);
 }
 
 int job_scale(const Invocation& invocation) {
-    const auto job = job_to_act_on(invocation, invocation.arguments()[0]);
-    if (!job) return 1;
-    const std::string group = group_to_scale(invocation, *job);
+    const JsonValue job = job_to_act_on(invocation, invocation.arguments()[0]);
+    const std::string group = group_to_scale(invocation, job);
     if (group.empty()) return 1;
     const std::string& given = invocation.arguments().back();
-    const auto count = whole_number(given);
+    const auto count = parse_count(given);
     if (!count) return report_error("\"" + given + "\" is not a count: give a number, 0 or more");
-    const std::string id = text(*job, "ID");
+    const std::string id = text(job, "ID");
     JsonValue body = JsonValue::Object{
         {"Count", *count},
         {"Target",
-         JsonValue::Object{{"Job", id}, {"Group", group}, {"Namespace", text(*job, "Namespace")}}},
+         JsonValue::Object{{"Job", id}, {"Group", group}, {"Namespace", text(job, "Namespace")}}},
         {"Message", "submitted using the command line"}};
     if (const auto* index = invocation.flags.value("check-index")) {
-        const auto expected = whole_number(*index);
+        const auto expected = parse_count(*index);
         if (!expected) {
             return report_error("-check-index=\"" + *index + "\": write the job's modify index");
         }
         body.set("JobModifyIndex", *expected);
     }
-    const auto reply = invocation.api->put(path_of(id) + "/scale", body);
-    if (!reply) return report_error("Error submitting scaling request: " + reply.error().message);
-    return follow_change(invocation, reply->json);
+    const Reply reply = or_fail(invocation.api->put(job_path(id) + "/scale", body),
+                                "Error submitting scaling request");
+    return follow_change(invocation, reply.json);
 }
 
 int job_promote(const Invocation& invocation) {
-    const auto job = find_job(invocation, invocation.arguments()[0]);
-    if (!job) return 1;
-    const std::string id = text(*job, "ID");
-    const auto latest = invocation.api->get("/v1/job/" + segment(id) + "/deployment");
-    if (!latest) return report_error("Error retrieving deployment: " + latest.error().message);
-    if (latest->json.is_null()) {
+    const JsonValue job = find_job(invocation, invocation.arguments()[0]);
+    const std::string id = text(job, "ID");
+    const Reply latest =
+        or_fail(invocation.api->get(job_path(id) + "/deployment"), "Error retrieving deployment");
+    if (latest.json.is_null()) {
         return report_error("Job \"" + id + "\" has no deployment to promote");
     }
     bool waits = false;
-    for (const auto& [group, state] : object(latest->json, "TaskGroups"))
+    for (const auto& [group, state] : object(latest.json, "TaskGroups"))
         waits |= waits_for_promotion(state);
     if (!waits) {
-        return report_error("Deployment \"" + text(latest->json, "ID") + "\" of job \"" + id +
+        return report_error("Deployment \"" + text(latest.json, "ID") + "\" of job \"" + id +
                             "\" has no canaries waiting for promotion");
     }
-    return promote_deployment(invocation, text(latest->json, "ID"));
+    return promote_deployment(invocation, text(latest.json, "ID"));
 }
 
 // Asks for confirmation if the user gave only a prefix of the job's ID.
@@ -171,9 +152,8 @@ bool means_it(const Invocation& invocation, const std::string& given, const std:
 }
 
 int stop_one(const Invocation& invocation, const std::string& given) {
-    const auto job = job_to_act_on(invocation, given);
-    if (!job) return 1;
-    const std::string id = text(*job, "ID");
+    const JsonValue job = job_to_act_on(invocation, given);
+    const std::string id = text(job, "ID");
     if (!means_it(invocation, given, id)) return 0;
     Parameters parameters;
     if (invocation.flags.on("purge")) parameters.emplace_back("purge", "true");
@@ -182,11 +162,11 @@ int stop_one(const Invocation& invocation, const std::string& given) {
         parameters.emplace_back("no_shutdown_delay", "true");
     if (const auto* priority = invocation.flags.value("eval-priority"))
         parameters.emplace_back("eval_priority", *priority);
-    const auto reply = invocation.api->remove("/v1/job/" + segment(id), parameters);
-    if (!reply) return report_error("Error deregistering job: " + reply.error().message);
-    if (!invocation.flags.on("global") && regions_of(*invocation.api, *job).size() > 1)
+    const Reply reply =
+        or_fail(invocation.api->remove(job_path(id), parameters), "Error deregistering job");
+    if (!invocation.flags.on("global") && regions_of(*invocation.api, job).size() > 1)
         std::cerr << "The job is stopped only in this region; -global stops it in all.\n";
-    const std::string evaluation = text(reply->json, "EvalID");
+    const std::string evaluation = text(reply.json, "EvalID");
     if (evaluation.empty()) return 0;
     if (invocation.flags.on("detach")) {
         std::cout << evaluation << "\n";
@@ -197,32 +177,31 @@ int stop_one(const Invocation& invocation, const std::string& given) {
 }
 
 int job_start(const Invocation& invocation) {
-    auto job = find_job(invocation, invocation.arguments()[0]);
-    if (!job) return 1;
-    const std::string id = text(*job, "ID");
-    if (!truth(*job, "Stop")) return report_error("Job \"" + id + "\" has not been stopped");
-    job->set("Stop", false);
+    JsonValue job = find_job(invocation, invocation.arguments()[0]);
+    const std::string id = text(job, "ID");
+    if (!truth(job, "Stop")) return report_error("Job \"" + id + "\" has not been stopped");
+    job.set("Stop", false);
     JsonValue body = JsonValue::Object{
-        {"Job", *job}, {"EnforceIndex", true}, {"JobModifyIndex", integer(*job, "JobModifyIndex")}};
+        {"Job", job}, {"EnforceIndex", true}, {"JobModifyIndex", integer(job, "JobModifyIndex")}};
     // Stopping the job created a new version, so the job's source may belong to the version before.
-    const std::int64_t newest = integer(*job, "Version");
+    const std::int64_t newest = integer(job, "Version");
     for (const std::int64_t version : {newest, std::max<std::int64_t>(newest - 1, 0)}) {
-        auto source = invocation.api->get(path_of(id) + "/submission",
+        auto source = invocation.api->get(job_path(id) + "/submission",
                                           {{"version", std::to_string(version)}});
         if (!source) continue;
         body.set("Submission", std::move(source->json));
         break;
     }
-    const auto reply = invocation.api->put("/v1/jobs", body);
-    if (!reply) return report_error("Error starting job: " + reply.error().message);
-    if (invocation.flags.on("detach") || text(reply->json, "EvalID").empty())
+    const Reply reply = or_fail(invocation.api->put("/v1/jobs", body), "Error starting job");
+    if (invocation.flags.on("detach") || text(reply.json, "EvalID").empty())
         std::cout << "Job start successful\n";
-    return follow_change(invocation, reply->json, *job);
+    return follow_change(invocation, reply.json, job);
 }
 
 int job_stop(const Invocation& invocation) {
     int code = 0;
-    for (const auto& job : invocation.arguments()) code = std::max(code, stop_one(invocation, job));
+    for (const auto& job : invocation.arguments())
+        code = std::max(code, reporting_errors(1, [&] { return stop_one(invocation, job); }));
     return code;
 }
 

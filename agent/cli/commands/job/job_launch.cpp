@@ -1,6 +1,5 @@
 // Jobs made out of jobs: dispatched and launched before their time; the tags of versions; and what
 // operators do for the whole system.
-#include <charconv>
 #include <fstream>
 #include <iostream>
 
@@ -21,77 +20,50 @@ using schema::JsonValue;
 
 constexpr std::size_t payload_max = 16 << 10;
 
-std::string path_of(const std::string& id) { return "/v1/job/" + segment(id); }
-
 // A byte more than is allowed is enough to refuse it.
-Result<std::string> read_payload(const std::string& path) {
+std::string read_payload(const std::string& path) {
     std::ifstream file;
     if (path != "-") {
         file.open(path, std::ios::binary);
-        if (!file) {
-            return fail(Errc::not_found,
-                        path + ": cannot be read; check the path and its permissions");
-        }
+        if (!file)
+            throw CommandError{path + ": cannot be read; check the path and its permissions"};
     }
     std::istream& in = path == "-" ? std::cin : file;
     std::string payload(payload_max + 1, '\0');
     in.read(payload.data(), static_cast<std::streamsize>(payload.size()));
     payload.resize(static_cast<std::size_t>(in.gcount()));
-    if (payload.size() > payload_max) {
-        return fail(Errc::invalid_argument,
-                    path + ": larger than 16 KiB, the maximum size of a payload");
-    }
+    if (payload.size() > payload_max)
+        throw CommandError{path + ": larger than 16 KiB, the maximum size of a payload"};
     return payload;
 }
 
-Result<JsonValue> dispatch_body(const Invocation& invocation, const std::string& id) {
-    JsonValue::Object meta;
-    for (const std::string& pair : invocation.flags.values("meta")) {
-        const std::size_t equals = pair.find('=');
-        if (equals == 0 || equals == std::string::npos) {
-            return fail(Errc::invalid_argument, "-meta \"" + pair + "\" is not key=value");
-        }
-        meta.emplace_back(pair.substr(0, equals), pair.substr(equals + 1));
-    }
-    JsonValue body = JsonValue::Object{{"JobID", id}, {"Meta", std::move(meta)}};
-    if (invocation.arguments().size() > 1) {
-        const auto payload = read_payload(invocation.arguments()[1]);
-        if (!payload) return tl::unexpected{payload.error()};
-        body.set("Payload", base64_encoded(*payload));
-    }
+JsonValue dispatch_body(const Invocation& invocation, const std::string& id) {
+    JsonValue body = JsonValue::Object{{"JobID", id}, {"Meta", meta_of(invocation.flags)}};
+    if (invocation.arguments().size() > 1)
+        body.set("Payload", base64_encoded(read_payload(invocation.arguments()[1])));
     if (const auto* prefix = invocation.flags.value("id-prefix-template")) {
         body.set("IdPrefixTemplate", *prefix);
     }
     if (const auto* told = invocation.flags.value("priority")) {
-        std::int64_t priority = 0;
-        const char* const end = told->data() + told->size();
-        const auto [stop, error] = std::from_chars(told->data(), end, priority);
-        if (error != std::errc{} || stop != end) {
-            return fail(Errc::invalid_argument, "-priority=\"" + *told + "\": write 1 to 100");
-        }
-        body.set("Priority", priority);
+        const auto priority = parse_number<std::int64_t>(*told);
+        if (!priority) throw CommandError{"-priority=\"" + *told + "\": write 1 to 100"};
+        body.set("Priority", *priority);
     }
     return body;
-}
-
-int follow(const Invocation& invocation, const std::string& evaluation) {
-    if (evaluation.empty() || invocation.flags.on("detach")) return 0;
-    std::cout << "\n";
-    return monitor_if_allowed(*invocation.api, evaluation, {invocation.flags.on("verbose"), false});
 }
 
 // Only the last allocation of each chain counts: an earlier failure was tried again.
 int await_end(ApiClient& api, const std::string& id) {
     for (std::uint64_t index = 0;;) {
-        const auto job = api.get(path_of(id), {{"index", std::to_string(index)}, {"wait", "5s"}});
-        if (!job) return report_error("Error waiting for the job: " + job.error().message);
-        if (text(job->json, "Status") == "dead") break;
-        index = job->index;
+        const Reply job =
+            or_fail(api.get(job_path(id), {{"index", std::to_string(index)}, {"wait", "5s"}}),
+                    "Error waiting for the job");
+        if (text(job.json, "Status") == "dead") break;
+        index = job.index;
     }
-    const auto allocations = api.get(path_of(id) + "/allocations");
-    if (!allocations)
-        return report_error("Error retrieving allocations: " + allocations.error().message);
-    for (const JsonValue& one : elements(allocations->json)) {
+    const Reply allocations =
+        or_fail(api.get(job_path(id) + "/allocations"), "Error retrieving allocations");
+    for (const JsonValue& one : elements(allocations.json)) {
         const std::string status = text(one, "ClientStatus");
         if ((status == "failed" || status == "lost") && text(one, "NextAllocation").empty())
             return report_error("Job \"" + id + "\" has failed", 2);
@@ -101,70 +73,60 @@ int await_end(ApiClient& api, const std::string& id) {
 }
 
 int job_dispatch(const Invocation& invocation) {
-    const auto job = job_to_act_on(invocation, invocation.arguments()[0]);
-    if (!job) return 1;
-    const std::string id = text(*job, "ID");
+    const JsonValue job = job_to_act_on(invocation, invocation.arguments()[0]);
+    const std::string id = text(job, "ID");
     const bool waits = invocation.flags.on("wait");
     if (waits && invocation.flags.on("detach"))
         return report_error("-wait and -detach exclude each other: leave one of them out");
-    const auto body = dispatch_body(invocation, id);
-    if (!body) return report_error(body.error().message);
-    Parameters parameters;
-    if (const auto* token = invocation.flags.value("idempotency-token")) {
-        parameters.emplace_back("idempotency_token", *token);
-    }
-    const auto reply = invocation.api->put(path_of(id) + "/dispatch", *body, parameters);
-    if (!reply) return report_error("Failed to dispatch job: " + reply.error().message);
-    const std::string evaluation = text(reply->json, "EvalID");
+    const JsonValue body = dispatch_body(invocation, id);
+    const Parameters parameters =
+        invocation.flags.renamed({{"idempotency-token", "idempotency_token"}});
+    const Reply reply = or_fail(invocation.api->put(job_path(id) + "/dispatch", body, parameters),
+                                "Failed to dispatch job");
+    const std::string evaluation = text(reply.json, "EvalID");
     std::vector<std::pair<std::string, std::string>> rows{
-        {"Dispatched Job ID", text(reply->json, "DispatchedJobID")}};
+        {"Dispatched Job ID", text(reply.json, "DispatchedJobID")}};
     if (!evaluation.empty()) {
         rows.emplace_back("Evaluation ID", short_id(evaluation, invocation.flags.on("verbose")));
     }
     std::cout << key_values(rows);
-    const int code = follow(invocation, evaluation);
-    return waits && code != 1 ? await_end(*invocation.api, text(reply->json, "DispatchedJobID"))
+    const int code = follow_evaluation(invocation, evaluation);
+    return waits && code != 1 ? await_end(*invocation.api, text(reply.json, "DispatchedJobID"))
                               : code;
 }
 
 int job_periodic_force(const Invocation& invocation) {
-    const auto job = job_to_act_on(invocation, invocation.arguments()[0]);
-    if (!job) return 1;
-    const auto reply = invocation.api->put(path_of(text(*job, "ID")) + "/periodic/force",
-                                           JsonValue{JsonValue::Object{}});
-    if (!reply) {
-        return report_error("Error forcing periodic job \"" + text(*job, "ID") +
-                            "\": " + reply.error().message);
-    }
+    const JsonValue job = job_to_act_on(invocation, invocation.arguments()[0]);
+    const Reply reply = or_fail(invocation.api->put(job_path(text(job, "ID")) + "/periodic/force",
+                                                    JsonValue{JsonValue::Object{}}),
+                                "Error forcing periodic job \"" + text(job, "ID") + "\"");
     std::cout << "Force periodic successful\n";
-    const std::string evaluation = text(reply->json, "EvalID");
+    const std::string evaluation = text(reply.json, "EvalID");
     if (invocation.flags.on("detach")) std::cout << "Evaluation ID: " << evaluation << "\n";
-    return follow(invocation, evaluation);
+    return follow_evaluation(invocation, evaluation);
 }
 
 int job_tag_apply(const Invocation& invocation) {
     const auto* name = invocation.flags.value("name");
     if (name == nullptr) return report_error("-name is missing: give the tag a name");
-    const auto job = find_job(invocation, invocation.arguments()[0]);
-    if (!job) return 1;
+    const JsonValue job = find_job(invocation, invocation.arguments()[0]);
     JsonValue body = JsonValue::Object{};
     if (const auto* description = invocation.flags.value("description")) {
         body.set("Description", *description);
     }
-    std::int64_t version = integer(*job, "Version");
+    std::int64_t version = integer(job, "Version");
     if (const auto* told = invocation.flags.value("version")) {
-        const char* const end = told->data() + told->size();
-        const auto [stop, error] = std::from_chars(told->data(), end, version);
-        if (error != std::errc{} || stop != end || version < 0) {
+        const auto given = parse_count(*told);
+        if (!given) {
             return report_error("-version=\"" + *told +
                                 "\" is not a version: give a number that `job history` shows");
         }
+        version = *given;
     }
     body.set("Version", version);
-    const std::string id = text(*job, "ID");
-    const auto reply =
-        invocation.api->put(path_of(id) + "/versions/" + segment(*name) + "/tag", body);
-    if (!reply) return report_error("Error tagging job version: " + reply.error().message);
+    const std::string id = text(job, "ID");
+    or_fail(invocation.api->put(job_path(id) + "/versions/" + segment(*name) + "/tag", body),
+            "Error tagging job version");
     std::cout << "Job version " << version << " of \"" << on_one_line(id) << "\" is tagged \""
               << on_one_line(*name) << "\"\n";
     return 0;
@@ -173,12 +135,10 @@ int job_tag_apply(const Invocation& invocation) {
 int job_tag_unset(const Invocation& invocation) {
     const auto* name = invocation.flags.value("name");
     if (name == nullptr) return report_error("-name is missing: name the tag to remove");
-    const auto job = job_to_act_on(invocation, invocation.arguments()[0]);
-    if (!job) return 1;
-    const std::string id = text(*job, "ID");
-    const auto reply =
-        invocation.api->remove(path_of(id) + "/versions/" + segment(*name) + "/tag", {});
-    if (!reply) return report_error("Error taking the tag away: " + reply.error().message);
+    const JsonValue job = job_to_act_on(invocation, invocation.arguments()[0]);
+    const std::string id = text(job, "ID");
+    or_fail(invocation.api->remove(job_path(id) + "/versions/" + segment(*name) + "/tag", {}),
+            "Error taking the tag away");
     std::cout << "Tag \"" << on_one_line(*name) << "\" was removed from job \"" << on_one_line(id)
               << "\"\n";
     return 0;

@@ -13,75 +13,71 @@ namespace {
 
 using schema::JsonValue;
 
-std::string job_url_path(const std::string& id) { return "/v1/job/" + segment(id); }
-
 int print_source(const Invocation& invocation, const JsonValue& job) {
-    const auto* const given = invocation.flags.value("version");
-    const std::string version = given != nullptr ? *given : std::to_string(integer(job, "Version"));
-    const auto reply = invocation.api->get("/v1/job/" + segment(text(job, "ID")) + "/submission",
-                                           {{"version", version}});
-    if (!reply) return report_error("Error retrieving the job's source: " + reply.error().message);
-    const std::string source = text(reply->json, "Source");
+    const std::string version =
+        invocation.flags.value_or("version", std::to_string(integer(job, "Version")));
+    const Reply reply = or_fail(
+        invocation.api->get(job_path(text(job, "ID")) + "/submission", {{"version", version}}),
+        "Error retrieving the job's source");
+    const std::string source = text(reply.json, "Source");
     // A file gets the source as it was submitted.
     (os::is_terminal(STDOUT_FILENO) ? std::cout : raw_output())
         << source << (source.ends_with('\n') ? "" : "\n");
     if (!invocation.flags.on("with-vars")) return 0;
-    std::cerr << text(reply->json, "Variables");
-    for (const auto& [name, value] : object(reply->json, "VariableFlags"))
+    std::cerr << text(reply.json, "Variables");
+    for (const auto& [name, value] : object(reply.json, "VariableFlags"))
         std::cerr << name << " = " << schema::print_json(value) << "\n";
     return 0;
 }
 
 int job_inspect(const Invocation& invocation) {
-    const auto job = find_job(invocation, invocation.arguments()[0]);
-    if (!job) return 1;
-    if (invocation.flags.on("hcl")) return print_source(invocation, *job);
+    const JsonValue job = find_job(invocation, invocation.arguments()[0]);
+    if (invocation.flags.on("hcl")) return print_source(invocation, job);
     if (invocation.flags.on("with-vars")) return report_error("-with-vars needs -hcl");
     const auto show = [&](const JsonValue& shown) {
         if (invocation.flags.value("t") == nullptr) return print(JsonValue::Object{{"Job", shown}});
         return *print_as_asked(invocation, shown);
     };
     const auto* version = invocation.flags.value("version");
-    if (version == nullptr) return show(*job);
-    const auto versions = invocation.api->get("/v1/job/" + segment(text(*job, "ID")) + "/versions");
-    if (!versions) return report_error("Error inspecting job: " + versions.error().message);
-    for (const auto& one : list(versions->json, "Versions")) {
+    if (version == nullptr) return show(job);
+    const Reply versions = or_fail(invocation.api->get(job_path(text(job, "ID")) + "/versions"),
+                                   "Error inspecting job");
+    for (const auto& one : list(versions.json, "Versions")) {
         if (std::to_string(integer(one, "Version")) == *version) return show(one);
     }
-    return report_error("job " + text(*job, "ID") + " with version " + *version +
+    return report_error("job " + text(job, "ID") + " with version " + *version +
                         " couldn't be found");
 }
 
 int job_allocs(const Invocation& invocation) {
-    const auto job = find_job(invocation, invocation.arguments()[0]);
-    if (!job) return 1;
-    const auto reply =
-        invocation.api->get(job_url_path(text(*job, "ID")) + "/allocations",
-                            {{"all", invocation.flags.on("all") ? "true" : "false"}});
-    if (!reply) return report_error("Error retrieving allocations: " + reply.error().message);
-    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
-    std::cout << allocation_rows(reply->json, invocation.flags.on("verbose"));
+    const JsonValue job = find_job(invocation, invocation.arguments()[0]);
+    const Reply reply =
+        or_fail(invocation.api->get(job_path(text(job, "ID")) + "/allocations",
+                                    {{"all", invocation.flags.on("all") ? "true" : "false"}}),
+                "Error retrieving allocations");
+    if (const auto code = print_as_asked(invocation, reply.json)) return *code;
+    std::cout << allocation_rows(reply.json, invocation.flags.on("verbose"));
     return 0;
 }
 
 int job_deployments(const Invocation& invocation) {
-    const auto job = find_job(invocation, invocation.arguments()[0]);
-    if (!job) return 1;
+    const JsonValue job = find_job(invocation, invocation.arguments()[0]);
     const bool verbose = invocation.flags.on("verbose");
-    const std::string path = "/v1/job/" + segment(text(*job, "ID"));
+    const std::string path = job_path(text(job, "ID"));
     if (invocation.flags.on("latest")) {
-        const auto reply = invocation.api->get(path + "/deployment");
-        if (!reply) return report_error("Error retrieving deployments: " + reply.error().message);
-        if (const auto code = print_as_asked(invocation, reply->json)) return *code;
-        std::cout << (reply->json.is_null() ? "No deployment found\n"
-                                            : deployment_text(reply->json, verbose));
+        const Reply reply =
+            or_fail(invocation.api->get(path + "/deployment"), "Error retrieving deployments");
+        if (const auto code = print_as_asked(invocation, reply.json)) return *code;
+        std::cout << (reply.json.is_null() ? "No deployment found\n"
+                                           : deployment_text(reply.json, verbose));
         return 0;
     }
-    const auto reply = invocation.api->get(
-        path + "/deployments", {{"all", invocation.flags.on("all") ? "true" : "false"}});
-    if (!reply) return report_error("Error retrieving deployments: " + reply.error().message);
-    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
-    std::cout << deployment_rows(reply->json, verbose);
+    const Reply reply =
+        or_fail(invocation.api->get(path + "/deployments",
+                                    {{"all", invocation.flags.on("all") ? "true" : "false"}}),
+                "Error retrieving deployments");
+    if (const auto code = print_as_asked(invocation, reply.json)) return *code;
+    std::cout << deployment_rows(reply.json, verbose);
     return 0;
 }
 

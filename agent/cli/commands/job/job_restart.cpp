@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <atomic>
-#include <charconv>
 #include <iostream>
 #include <map>
 #include <set>
@@ -30,48 +29,44 @@ struct RestartOptions {
     bool asks_between = false, fails_on_error = false;
 };
 
-Result<void> read_batch_size(const std::string& given, RestartOptions& options) {
-    options.is_percentage = given.ends_with('%');
-    const char* const end = given.data() + given.size() - (options.is_percentage ? 1 : 0);
-    const auto [stop, error] = std::from_chars(given.data(), end, options.batch_size);
-    if (error == std::errc{} && stop == end && options.batch_size > 0) return {};
-    return fail(Errc::invalid_argument, "Invalid -batch-size value \"" + given +
-                                            "\": write a number above 0, or a share such as 25%");
-}
-
-Result<RestartOptions> read_restart_options(const Flags& flags) {
+RestartOptions read_restart_options(const Flags& flags) {
     RestartOptions options;
-    const auto wrong = [](const std::string& why) { return fail(Errc::invalid_argument, why); };
-    if (const auto read = read_batch_size(flags.value_or("batch-size", "1"), options); !read)
-        return tl::unexpected{read.error()};
+    const std::string size = flags.value_or("batch-size", "1");
+    options.is_percentage = size.ends_with('%');
+    const std::string digits = size.substr(0, size.size() - (options.is_percentage ? 1 : 0));
+    options.batch_size = parse_number<std::size_t>(digits).value_or(0);
+    if (options.batch_size == 0) {
+        throw CommandError{"Invalid -batch-size value \"" + size +
+                           "\": write a number above 0, or a share such as 25%"};
+    }
     options.asks_between = flags.value_or("batch-wait", "") == "ask";
     if (!options.asks_between) {
         const auto wait = flags.duration("batch-wait", {});
-        if (!wait) return wrong(wait.error().message + ", or ask");
+        if (!wait) throw CommandError{wait.error().message + ", or ask"};
         options.wait = *wait;
     }
     const std::string on_error = flags.value_or("on-error", "ask");
     if (on_error != "ask" && on_error != "fail")
-        return wrong("Invalid -on-error value \"" + on_error + "\": write ask or fail");
+        throw CommandError{"Invalid -on-error value \"" + on_error + "\": write ask or fail"};
     options.fails_on_error = on_error == "fail";
     for (const char* const other : {"all-tasks", "reschedule"}) {
         if (flags.on(other) && flags.value("task") != nullptr)
-            return wrong("-" + std::string{other} + " and -task exclude each other");
+            throw CommandError{"-" + std::string{other} + " and -task exclude each other"};
     }
     if (flags.on("yes") || os::is_terminal(STDIN_FILENO)) return options;
     if (options.asks_between)
-        return wrong("Invalid -batch-wait value \"ask\": there is no terminal; write a duration");
-    if (!options.fails_on_error) {
-        return wrong(
-            "Invalid -on-error value \"ask\": there is no terminal; give -on-error=fail or -yes");
-    }
+        throw CommandError{
+            "Invalid -batch-wait value \"ask\": there is no terminal; write a duration"};
+    if (!options.fails_on_error)
+        throw CommandError{
+            "Invalid -on-error value \"ask\": there is no terminal; give -on-error=fail or -yes"};
     return options;
 }
 
 // Maps each group to restart to its tasks that -task selects. The lists are empty without -task.
 using TasksByGroup = std::map<std::string, std::vector<std::string>>;
 
-Result<TasksByGroup> chosen_groups(const Flags& flags, const JsonValue& job) {
+TasksByGroup chosen_groups(const Flags& flags, const JsonValue& job) {
     const std::vector<std::string> groups = flags.values("group"), tasks = flags.values("task");
     std::set<std::string> unknown_groups{groups.begin(), groups.end()};
     std::set<std::string> unknown_tasks{tasks.begin(), tasks.end()};
@@ -88,11 +83,10 @@ Result<TasksByGroup> chosen_groups(const Flags& flags, const JsonValue& job) {
     }
     const std::string in_job = "job \"" + text(job, "ID") + "\"";
     if (!unknown_groups.empty())
-        return fail(Errc::not_found,
-                    "Group \"" + *unknown_groups.begin() + "\" not found in " + in_job);
+        throw CommandError{"Group \"" + *unknown_groups.begin() + "\" not found in " + in_job};
     if (unknown_tasks.empty()) return chosen;
-    return fail(Errc::not_found, "Task \"" + *unknown_tasks.begin() + "\" not found in " +
-                                     (groups.empty() ? "" : "these groups of ") + in_job);
+    throw CommandError{"Task \"" + *unknown_tasks.begin() + "\" not found in " +
+                       (groups.empty() ? "" : "these groups of ") + in_job};
 }
 
 // Pending counts as alive, because an allocation is pending while its tasks restart.
@@ -139,7 +133,7 @@ public:
                TasksByGroup groups)
         : flags_{invocation.flags},
           api_{*invocation.api},
-          path_{"/v1/job/" + segment(text(job, "ID"))},
+          path_{job_path(text(job, "ID"))},
           in_namespace_{{"namespace", text(job, "Namespace")}},
           is_system_{text(job, "Type") == "system"},
           is_batch_{text(job, "Type") == "batch"},
@@ -147,9 +141,9 @@ public:
           groups_{std::move(groups)} {}
 
     int run() {
-        const auto listed = api_.get(path_ + "/allocations", in_namespace_);
-        if (!listed) return report_error("Error retrieving allocations: " + listed.error().message);
-        JsonValue::Array all = elements(listed->json);
+        const Reply listed = or_fail(api_.get(path_ + "/allocations", in_namespace_),
+                                     "Error retrieving allocations");
+        JsonValue::Array all = elements(listed.json);
         std::erase_if(all, [&](const JsonValue& one) {
             return !is_alive(one) || !groups_.contains(text(one, "TaskGroup"));
         });
@@ -410,17 +404,14 @@ int job_restart(const Invocation& invocation) {
     if (flags.on("rolling") || flags.on("cancel")) return job_rolling_restart(invocation);
     if (flags.on("detach"))
         return report_error("-detach needs -rolling, because this command drives the batches");
-    const auto options = read_restart_options(flags);
-    if (!options) return report_error(options.error().message);
-    const auto job = find_job(invocation, invocation.arguments()[0]);
-    if (!job) return 1;
-    auto groups = chosen_groups(flags, *job);
-    if (!groups) return report_error(groups.error().message);
-    if (flags.on("reschedule") && text(*job, "Type") == "sysbatch")
+    const RestartOptions options = read_restart_options(flags);
+    const JsonValue job = find_job(invocation, invocation.arguments()[0]);
+    TasksByGroup groups = chosen_groups(flags, job);
+    if (flags.on("reschedule") && text(job, "Type") == "sysbatch")
         return report_error("Jobs of type \"sysbatch\" are not replaced; leave -reschedule out");
     if (flags.on("no-shutdown-delay") && !flags.on("reschedule"))
         std::cerr << "Warning: -no-shutdown-delay has no effect without -reschedule\n";
-    return JobRestart{invocation, *job, *options, std::move(*groups)}.run();
+    return JobRestart{invocation, job, options, std::move(groups)}.run();
 }
 
 }  // namespace

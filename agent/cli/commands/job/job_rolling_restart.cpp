@@ -17,12 +17,10 @@ int watch_rolling_restart(ApiClient& api, const schema::JsonValue& job) {
     std::set<std::string> printed;
     WaitMonitor waits{api, {{"namespace", text(job, "Namespace")}, {"job", text(job, "ID")}}};
     while (true) {
-        const auto causes = fetch_causes(api, job);
-        if (!causes)
-            return report_error("Error watching the restart, which continues: " +
-                                causes.error().message);
+        const auto causes =
+            or_fail(fetch_causes(api, job), "Error watching the restart, which continues");
         bool is_running = false, is_failing = false;
-        for (const auto& cause : elements(*causes)) {
+        for (const auto& cause : elements(causes)) {
             const bool is_restart = text(cause, "Kind") == "RESTART";
             const bool is_failure = text(cause, "Kind") == "TASK_FAILED" ||
                                     (is_restart && text(cause, "Severity") == "WAITING");
@@ -57,20 +55,19 @@ int job_rolling_restart(const Invocation& invocation) {
                                 " cannot be combined with -rolling or -cancel, which follow the "
                                 "job's update block");
     }
-    const auto job = find_job(invocation, invocation.arguments()[0]);
-    if (!job) return 1;
-    Parameters parameters{{"namespace", text(*job, "Namespace")}};
+    const schema::JsonValue job = find_job(invocation, invocation.arguments()[0]);
+    Parameters parameters{{"namespace", text(job, "Namespace")}};
     for (const std::string& group : flags.values("group")) parameters.emplace_back("group", group);
-    const std::string path = "/v1/jobs/restart/" + segment(text(*job, "ID"));
+    const std::string path = "/v1/jobs/restart/" + segment(text(job, "ID"));
     const bool cancels = flags.on("cancel");
-    const auto reply = cancels ? invocation.api->remove(path, parameters)
-                               : invocation.api->put(path, schema::JsonValue::Object{}, parameters);
-    if (!reply) return report_error("Error restarting the job: " + reply.error().message);
+    or_fail(cancels ? invocation.api->remove(path, parameters)
+                    : invocation.api->put(path, schema::JsonValue::Object{}, parameters),
+            "Error restarting the job");
     std::cout
         << (cancels
                 ? "==> No further allocation will be restarted\n"
                 : "==> The servers are restarting the job, and continue if this command ends\n");
-    return cancels || flags.on("detach") ? 0 : watch_rolling_restart(*invocation.api, *job);
+    return cancels || flags.on("detach") ? 0 : watch_rolling_restart(*invocation.api, job);
 }
 
 }  // namespace drover::agent::cli

@@ -32,18 +32,17 @@ using schema::JsonValue;
 // Returns the job as JSON for a request. Flags and the servers fill in the fields that are unset.
 JsonValue job_json(const schema::Job& job) { return schema::to_json_value(job, {.redact = false}); }
 
-Result<jobspec::Parsed> read_job(const Invocation& invocation) {
-    auto parsed = read_job_file(invocation.arguments()[0], invocation.flags);
-    if (!parsed) return parsed;
-    if (!parsed->job.has_namespace_() && !invocation.api->namespace_name().empty()) {
-        parsed->job.set_namespace_(invocation.api->namespace_name());
+jobspec::Parsed read_job(const Invocation& invocation) {
+    auto parsed = or_fail(read_job_file(invocation.arguments()[0], invocation.flags));
+    if (!parsed.job.has_namespace_() && !invocation.api->namespace_name().empty()) {
+        parsed.job.set_namespace_(invocation.api->namespace_name());
     }
     // The monitor must ask the region in which the job runs.
-    if (invocation.api->region().empty()) invocation.api->set_region(parsed->job.region());
+    if (invocation.api->region().empty()) invocation.api->set_region(parsed.job.region());
     if (const auto* given = invocation.flags.value("consul-namespace"))
-        parsed->job.set_consul_namespace(*given);
+        parsed.job.set_consul_namespace(*given);
     if (const auto* given = invocation.flags.value("vault-namespace"))
-        parsed->job.set_vault_namespace(*given);
+        parsed.job.set_vault_namespace(*given);
     return parsed;
 }
 
@@ -68,12 +67,11 @@ bool without_evaluation(const schema::Job& job) {
 }
 
 int job_validate(const Invocation& invocation) {
-    auto parsed = read_job(invocation);
-    if (!parsed) return report_error(parsed.error().message);
-    print_warnings(joined(parsed->warnings, "\n"));
+    jobspec::Parsed parsed = read_job(invocation);
+    print_warnings(joined(parsed.warnings, "\n"));
     const auto reply =
-        invocation.api->put("/v1/validate/job", JsonValue::Object{{"Job", job_json(parsed->job)}},
-                            namespace_of(parsed->job));
+        invocation.api->put("/v1/validate/job", JsonValue::Object{{"Job", job_json(parsed.job)}},
+                            namespace_of(parsed.job));
     jobspec::Validation validation;
     if (reply) {
         for (const auto& error : list(reply->json, "ValidationErrors")) {
@@ -82,9 +80,9 @@ int job_validate(const Invocation& invocation) {
         print_warnings(text(reply->json, "Warnings"));
     } else {
         // If the request fails, validate the job locally with the same rules.
-        jobspec::canonicalise(parsed->job);
-        const auto expanded = jobspec::expand_connect(parsed->job);
-        validation = expanded ? jobspec::review(parsed->job, host_rules())
+        jobspec::canonicalise(parsed.job);
+        const auto expanded = jobspec::expand_connect(parsed.job);
+        validation = expanded ? jobspec::review(parsed.job, host_rules())
                               : jobspec::Validation{{expanded.error().message}, {}};
         print_warnings(jobspec::warning_text(validation.warnings));
     }
@@ -96,11 +94,9 @@ int job_validate(const Invocation& invocation) {
 }
 
 // Returns the job's submission: its source text and the values of its variables.
-Result<JsonValue> submission_of(const Invocation& invocation) {
-    auto source = read_source(invocation.arguments()[0]);
-    if (!source) return tl::unexpected{source.error()};
-    const auto first = source->find_first_not_of(" \t\r\n");
-    const bool is_json = first != std::string::npos && (*source)[first] == '{';
+JsonValue submission_of(const Invocation& invocation) {
+    std::string source = or_fail(read_source(invocation.arguments()[0]));
+    const bool is_json = trimmed_left(source).starts_with('{');
     JsonValue variables = JsonValue::Object{};
     for (const std::string& assignment : invocation.flags.values("var")) {
         const auto equals = assignment.find('=');
@@ -108,23 +104,21 @@ Result<JsonValue> submission_of(const Invocation& invocation) {
     }
     std::string files;
     for (const std::string& path : invocation.flags.values("var-file")) {
-        auto text = read_source(path);
-        if (!text) return tl::unexpected{text.error()};
-        files += *text + (text->ends_with('\n') ? "" : "\n");
+        std::string text = or_fail(read_source(path));
+        files += text + (text.ends_with('\n') ? "" : "\n");
     }
-    return JsonValue{JsonValue::Object{{"Source", std::move(*source)},
+    return JsonValue{JsonValue::Object{{"Source", std::move(source)},
                                        {"Format", is_json ? "json" : "hcl2"},
                                        {"VariableFlags", std::move(variables)},
                                        {"Variables", std::move(files)}}};
 }
 
 int job_run(const Invocation& invocation) {
-    auto parsed = read_job(invocation);
-    if (!parsed) return report_error(parsed.error().message);
-    schema::Job& job = parsed->job;
+    jobspec::Parsed parsed = read_job(invocation);
+    schema::Job& job = parsed.job;
     if (invocation.flags.on("output")) {
         jobspec::canonicalise(job, {.node_pool = ""});  // the namespace chooses the default
-        for (const std::string& warning : parsed->warnings) std::cerr << warning << "\n";
+        for (const std::string& warning : parsed.warnings) std::cerr << warning << "\n";
         return print(JsonValue::Object{{"Job", job_json(job)}});
     }
     JsonValue body = JsonValue::Object{{"Job", job_json(job)}};
@@ -137,18 +131,16 @@ int job_run(const Invocation& invocation) {
         body.set("EnforceIndex", true);
         body.set("JobModifyIndex", *expected->as_int64());
     }
-    auto submission = submission_of(invocation);
-    if (!submission) return report_error(submission.error().message);
-    body.set("Submission", std::move(*submission));
+    body.set("Submission", submission_of(invocation));
     body.set("PreserveCounts", invocation.flags.on("preserve-counts"));
     body.set("PreserveResources", invocation.flags.on("preserve-resources"));
     if (const auto* priority = invocation.flags.value("eval-priority")) {
         body.set("EvalPriority", std::int64_t{std::atoi(priority->c_str())});
     }
-    const auto reply = invocation.api->put("/v1/jobs", body, namespace_of(job));
-    if (!reply) return report_error("Error submitting job: " + reply.error().message);
-    print_warnings(all_warnings(*parsed, reply->json));
-    const std::string evaluation = text(reply->json, "EvalID");
+    const Reply reply =
+        or_fail(invocation.api->put("/v1/jobs", body, namespace_of(job)), "Error submitting job");
+    print_warnings(all_warnings(parsed, reply.json));
+    const std::string evaluation = text(reply.json, "EvalID");
     if (evaluation.empty() || without_evaluation(job) || invocation.flags.on("detach")) {
         std::cout << "Job registration successful\n";
         const std::string launch = next_launch_text(job);
@@ -201,7 +193,7 @@ constexpr int plan_error_code = 255;
 
 Result<Reply> request_plan(const Invocation& invocation, const schema::Job& job) {
     return invocation.api->put(
-        "/v1/job/" + segment(job.id()) + "/plan",
+        job_path(job.id()) + "/plan",
         JsonValue::Object{{"Job", job_json(job)}, {"Diff", invocation.flags.on("diff", true)}},
         namespace_of(job));
 }
@@ -264,29 +256,27 @@ int plan_in_regions(const Invocation& invocation, const jobspec::Parsed& parsed,
 int predict_run(const Invocation& invocation) {
     if (invocation.flags.value("t") != nullptr)
         return report_error("-t formats a plan; use -json-output with -what-if", simulation_error);
-    const auto parsed = read_job(invocation);
-    if (!parsed) return report_error(parsed.error().message, simulation_error);
-    for (const std::string& warning : parsed->warnings) std::cerr << warning << "\n";
+    const jobspec::Parsed parsed = read_job(invocation);
+    for (const std::string& warning : parsed.warnings) std::cerr << warning << "\n";
     std::vector<std::string> options;
     if (invocation.flags.on("json-output")) options.emplace_back("--json");
-    return run_what_if(invocation, std::move(options), {parsed->job});
+    return run_what_if(invocation, std::move(options), {parsed.job});
 }
 
 int job_plan(const Invocation& invocation) {
-    if (invocation.flags.on("what-if")) return predict_run(invocation);
+    if (invocation.flags.on("what-if"))
+        return reporting_errors(simulation_error, [&] { return predict_run(invocation); });
     if (invocation.flags.value("max-outage") != nullptr)
         return report_error("-max-outage needs -what-if", plan_error_code);
-    auto parsed = read_job(invocation);
-    if (!parsed) return report_error(parsed.error().message, plan_error_code);
-    if (parsed->job.has_multiregion()) {
-        const auto regions = regions_of(*invocation.api, job_json(parsed->job));
-        if (!regions.empty()) return plan_in_regions(invocation, *parsed, regions);
+    jobspec::Parsed parsed = read_job(invocation);
+    if (parsed.job.has_multiregion()) {
+        const auto regions = regions_of(*invocation.api, job_json(parsed.job));
+        if (!regions.empty()) return plan_in_regions(invocation, parsed, regions);
     }
-    const auto reply = request_plan(invocation, parsed->job);
-    if (!reply) return report_error("Error during plan: " + reply.error().message, plan_error_code);
-    const JsonValue& plan = reply->json;
+    const auto reply = or_fail(request_plan(invocation, parsed.job), "Error during plan");
+    const JsonValue& plan = reply.json;
     if (const auto code = print_plan_as_asked(invocation, plan, exit_code_of(plan))) return *code;
-    print_plan(invocation, *parsed, plan);
+    print_plan(invocation, parsed, plan);
     const std::string index = std::to_string(integer(plan, "JobModifyIndex"));
     std::cout
         << "Job Modify Index: " << index
@@ -303,13 +293,12 @@ constexpr std::string_view templates_path = "nomad/job-templates/";
 // Only job templates need an API client. It is created here, so that plain `job init` works even
 // with invalid NOMAD_* environment variables.
 int list_templates(const Flags& flags) {
-    auto api = ApiClient::create(flags);
-    if (!api) return report_error("Error initializing client: " + api.error().message);
-    const auto reply = api->list("/v1/vars", {{"prefix", std::string{templates_path}}});
-    if (!reply) return report_error("Error retrieving job templates: " + reply.error().message);
-    if (elements(reply->json).empty())
+    auto api = or_fail(ApiClient::create(flags), "Error initializing client");
+    const Reply reply = or_fail(api.list("/v1/vars", {{"prefix", std::string{templates_path}}}),
+                                "Error retrieving job templates");
+    if (elements(reply.json).empty())
         return report_error("No variables in " + std::string{templates_path});
-    for (const JsonValue& one : elements(reply->json)) {
+    for (const JsonValue& one : elements(reply.json)) {
         const std::string name = text(one, "Path");
         if (name.starts_with(templates_path))
             std::cout << name.substr(templates_path.size()) << "\n";
@@ -317,48 +306,34 @@ int list_templates(const Flags& flags) {
     return 0;
 }
 
-Result<std::string> example_of(const Invocation& invocation) {
+std::string example_of(const Invocation& invocation) {
     if (invocation.flags.on("connect")) return std::string{connect_example_job};
     const std::string* const name = invocation.flags.value("template");
     if (name == nullptr)
         return std::string{invocation.flags.on("short") ? short_example_job : example_job};
-    auto api = ApiClient::create(invocation.flags);
-    if (!api) return fail(api.error().code, "Error initializing client: " + api.error().message);
-    const auto reply = api->get("/v1/var/" + std::string{templates_path} + segment(*name));
+    auto api = or_fail(ApiClient::create(invocation.flags), "Error initializing client");
+    const auto reply = api.get("/v1/var/" + std::string{templates_path} + segment(*name));
     const std::string source = reply ? text(at(reply->json, "Items"), "template") : "";
     if (!source.empty()) return source;
-    return fail(Errc::not_found,
-                "Error retrieving job template \"" + *name +
-                    "\": " + (reply ? "it has no item \"template\"" : reply.error().message));
+    throw CommandError{"Error retrieving job template \"" + *name +
+                       "\": " + (reply ? "it has no item \"template\"" : reply.error().message)};
 }
 
 int job_init(const Invocation& invocation) {
     if (invocation.flags.on("list-templates")) return list_templates(invocation.flags);
-    const auto example = example_of(invocation);
-    if (!example) return report_error(example.error().message);
+    const std::string example = example_of(invocation);
     const std::string name =
         invocation.arguments().empty() ? "example.nomad.hcl" : invocation.arguments()[0];
     if (std::ifstream{name})
         return report_error("Job file '" + name +
                             "' already exists; remove it or give another name");
     std::ofstream out{name};
-    out << *example;
+    out << example;
     if (!out.flush())
         return report_error("Failed to write '" + name + "'; check that the directory is writable");
     std::cout << "Example job file written to " << name << "\nRun it with `drover job run " << name
               << "`\n";
     return 0;
-}
-
-std::vector<FlagSpec> init_flags() {
-    std::vector<FlagSpec> flags{
-        {"short", false, "omit the comments"},
-        {"template", true,
-         "write the job template stored in the variable nomad/job-templates/<value>"},
-        {"list-templates", false, "list the job templates stored under nomad/job-templates/"},
-        {"connect", false, "write an example for Consul Connect"}};
-    flags.insert(flags.end(), client_flags().begin(), client_flags().end());
-    return flags;
 }
 
 std::vector<FlagSpec> with_variables(std::vector<FlagSpec> flags) {
@@ -387,7 +362,13 @@ std::vector<Command> job_run_commands() {
          .topic = "Write and run",
          .help = "The file is example.nomad.hcl unless another name is given. An existing file is "
                  "never overwritten.",
-         .flags = init_flags(),
+         .flags = joined_flags(
+             {{"short", false, "omit the comments"},
+              {"template", true,
+               "write the job template stored in the variable nomad/job-templates/<value>"},
+              {"list-templates", false, "list the job templates stored under nomad/job-templates/"},
+              {"connect", false, "write an example for Consul Connect"}},
+             client_flags()),
          .run = job_init,
          .uses_api = false},
         {.names = {"job validate", "validate"},

@@ -22,10 +22,9 @@ namespace {
 using schema::JsonValue;
 
 int list_jobs(const Invocation& invocation) {
-    const auto reply = invocation.api->list("/v1/jobs");
-    if (!reply) return report_error("Error querying jobs: " + reply.error().message);
-    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
-    print_jobs(invocation, reply->json);
+    const Reply reply = or_fail(invocation.api->list("/v1/jobs"), "Error querying jobs");
+    if (const auto code = print_as_asked(invocation, reply.json)) return *code;
+    print_jobs(invocation, reply.json);
     return 0;
 }
 
@@ -196,47 +195,42 @@ int print_children(ApiClient& api, const JsonValue& job, const std::string& path
 int job_status(const Invocation& invocation) {
     if (invocation.arguments().empty()) return list_jobs(invocation);
     const bool verbose = invocation.flags.on("verbose");
-    const auto job = find_job(invocation, invocation.arguments()[0]);
-    if (!job) return 1;
-    if (const auto code = print_as_asked(invocation, *job)) return *code;
-    std::string datacenters;
-    for (const auto& one : list(*job, "Datacenters")) {
-        if (one.text() != nullptr) datacenters += (datacenters.empty() ? "" : ",") + *one.text();
-    }
-    std::string status = text(*job, "Status");
-    if (truth(*job, "Stop")) status += " (stopped)";
+    const JsonValue job = find_job(invocation, invocation.arguments()[0]);
+    if (const auto code = print_as_asked(invocation, job)) return *code;
+    std::string status = text(job, "Status");
+    if (truth(job, "Stop")) status += " (stopped)";
     std::vector<std::pair<std::string, std::string>> facts{
-        {"ID", text(*job, "ID")},
-        {"Name", text(*job, "Name")},
-        {"Submit Date", time_text(integer(*job, "SubmitTime"))},
-        {"Type", text(*job, "Type")},
-        {"Priority", std::to_string(integer(*job, "Priority"))},
-        {"Datacenters", datacenters},
-        {"Namespace", text(*job, "Namespace")},
-        {"Node Pool", text(*job, "NodePool")},
+        {"ID", text(job, "ID")},
+        {"Name", text(job, "Name")},
+        {"Submit Date", time_text(integer(job, "SubmitTime"))},
+        {"Type", text(job, "Type")},
+        {"Priority", std::to_string(integer(job, "Priority"))},
+        {"Datacenters", list_text(job, "Datacenters", ",")},
+        {"Namespace", text(job, "Namespace")},
+        {"Node Pool", text(job, "NodePool")},
         {"Status", status},
-        {"Periodic", at(*job, "Periodic").is_null() ? "false" : "true"},
-        {"Parameterized", at(*job, "ParameterizedJob").is_null() ? "false" : "true"}};
-    const std::string launch = next_launch_text(*job);
+        {"Periodic", at(job, "Periodic").is_null() ? "false" : "true"},
+        {"Parameterized", at(job, "ParameterizedJob").is_null() ? "false" : "true"}};
+    const std::string launch = next_launch_text(job);
     if (!launch.empty()) facts.emplace_back("Next Periodic Launch", launch);
-    const JsonValue view = fetch_job_view(*invocation.api, *job).value_or(Reply{}).json;
-    if (shows_serving(*job, view)) facts.emplace_back("Serving", job_serving_text(view));
+    const JsonValue view = fetch_job_view(*invocation.api, job).value_or(Reply{}).json;
+    if (shows_serving(job, view)) facts.emplace_back("Serving", job_serving_text(view));
     std::cout << key_values(facts);
     if (invocation.flags.on("short")) return 0;
-    const std::string path = "/v1/job/" + segment(text(*job, "ID"));
+    const std::string path = job_path(text(job, "ID"));
     std::cout << causes_and_waits(causes_in(*invocation.api, view), view, invocation.api->region());
-    if (is_parent(*job)) return print_children(*invocation.api, *job, path);
+    if (is_parent(job)) return print_children(*invocation.api, job, path);
     print_summary(*invocation.api, path);
-    if (shows_serving(*job, view)) print_serving(view);
+    if (shows_serving(job, view)) print_serving(view);
     const auto allocations = invocation.api->get(
         path + "/allocations", {{"all", invocation.flags.on("all-allocs") ? "true" : "false"}});
     if (const auto evaluations = invocation.api->get(path + "/evaluations")) {
         if (invocation.flags.on("evals")) print_evaluations(evaluations->json, verbose);
         const bool is_placed = !allocations || !elements(allocations->json).empty();
-        print_failures(*job, evaluations->json, is_placed);
+        print_failures(job, evaluations->json, is_placed);
     }
     print_deployment(*invocation.api, path, verbose);
-    std::cout << region_table(*invocation.api, *job, verbose);
+    std::cout << region_table(*invocation.api, job, verbose);
     if (!allocations) return 0;
     std::cout << "\nAllocations\n" << allocation_rows(allocations->json, verbose);
     const std::string preemptions =
@@ -260,23 +254,20 @@ std::vector<std::pair<std::string, std::string>> version_facts(const JsonValue& 
 }
 
 int job_history(const Invocation& invocation) {
-    const auto job = find_job(invocation, invocation.arguments()[0]);
-    if (!job) return 1;
+    const JsonValue job = find_job(invocation, invocation.arguments()[0]);
     const bool diffs = invocation.flags.on("p");
-    Parameters parameters{{"diffs", diffs ? "true" : "false"}};
-    if (const auto* tag = invocation.flags.value("diff-tag"))
-        parameters.emplace_back("diff_tag", *tag);
-    if (const auto* version = invocation.flags.value("diff-version"))
-        parameters.emplace_back("diff_version", *version);
+    Parameters parameters =
+        invocation.flags.renamed({{"diff-tag", "diff_tag"}, {"diff-version", "diff_version"}});
+    parameters.emplace_back("diffs", diffs ? "true" : "false");
     if (parameters.size() > 2)
         return report_error(
             "-diff-tag and -diff-version exclude each other: leave one of them out");
     if (parameters.size() > 1 && !diffs)
         return report_error("-diff-tag and -diff-version need -p, which shows the differences");
-    const auto reply =
-        invocation.api->get("/v1/job/" + segment(text(*job, "ID")) + "/versions", parameters);
-    if (!reply) return report_error("Error retrieving job versions: " + reply.error().message);
-    const auto& versions = list(reply->json, "Versions");
+    const Reply reply =
+        or_fail(invocation.api->get(job_path(text(job, "ID")) + "/versions", parameters),
+                "Error retrieving job versions");
+    const auto& versions = list(reply.json, "Versions");
     if (const auto code = print_as_asked(invocation, JsonValue{versions})) return *code;
     const auto* wanted = invocation.flags.value("version");
     bool first = true;
@@ -291,8 +282,8 @@ int job_history(const Invocation& invocation) {
             continue;
         }
         std::cout << key_values(version_facts(one));
-        if (diffs && i < list(reply->json, "Diffs").size()) {
-            std::cout << "Diff        =\n" << job_diff_text(list(reply->json, "Diffs")[i], false);
+        if (diffs && i < list(reply.json, "Diffs").size()) {
+            std::cout << "Diff        =\n" << job_diff_text(list(reply.json, "Diffs")[i], false);
         }
     }
     if (first) return report_error("version " + *wanted + " of the job was not found");

@@ -40,10 +40,6 @@ std::string target_text(const JsonValue& policy) {
     return text;
 }
 
-std::string enabled_text(const JsonValue& policy) {
-    return truth(policy, "Enabled") ? "true" : "false";
-}
-
 }  // namespace
 
 std::string scaling_event_rows(const JsonValue& status, bool verbose) {
@@ -70,48 +66,44 @@ std::string scaling_event_rows(const JsonValue& status, bool verbose) {
 namespace {
 
 int job_scaling_events(const Invocation& invocation) {
-    const auto job = job_to_act_on(invocation, invocation.arguments()[0]);
-    if (!job) return 1;
-    const auto reply = invocation.api->get("/v1/job/" + segment(text(*job, "ID")) + "/scale");
-    if (!reply) return report_error("Error listing scaling events: " + reply.error().message);
-    std::cout << scaling_event_rows(reply->json, invocation.flags.on("verbose"));
+    const JsonValue job = job_to_act_on(invocation, invocation.arguments()[0]);
+    const Reply reply = or_fail(invocation.api->get(job_path(text(job, "ID")) + "/scale"),
+                                "Error listing scaling events");
+    std::cout << scaling_event_rows(reply.json, invocation.flags.on("verbose"));
     return 0;
 }
 
 int scaling_policy_list(const Invocation& invocation) {
-    Parameters wanted;
-    for (const char* flag : {"job", "type"}) {
-        if (const auto* value = invocation.flags.value(flag)) wanted.emplace_back(flag, *value);
-    }
-    const auto reply = invocation.api->get("/v1/scaling/policies", wanted);
-    if (!reply) return report_error("Error listing scaling policies: " + reply.error().message);
-    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
-    if (reply->json.array() == nullptr || reply->json.array()->empty()) {
+    const Parameters wanted = invocation.flags.renamed({{"job", "job"}, {"type", "type"}});
+    const Reply reply = or_fail(invocation.api->get("/v1/scaling/policies", wanted),
+                                "Error listing scaling policies");
+    if (const auto code = print_as_asked(invocation, reply.json)) return *code;
+    if (reply.json.array() == nullptr || reply.json.array()->empty()) {
         std::cout << "No policies found\n";
         return 0;
     }
     std::vector<Row> rows{{"ID", "Enabled", "Type", "Target"}};
-    for (const auto& policy : *reply->json.array()) {
+    for (const auto& policy : *reply.json.array()) {
         rows.push_back({short_id(text(policy, "ID"), invocation.flags.on("verbose")),
-                        enabled_text(policy), text(policy, "Type"), target_text(policy)});
+                        truth_text(policy, "Enabled"), text(policy, "Type"), target_text(policy)});
     }
     std::cout << columns(rows);
     return 0;
 }
 
 int scaling_policy_info(const Invocation& invocation) {
-    const auto policy = find_by_prefix(invocation, "/v1/scaling/policies", "/v1/scaling/policy/",
-                                       "scaling policy", invocation.arguments()[0]);
-    if (!policy) return 1;
-    if (const auto code = print_as_asked(invocation, *policy)) return *code;
-    std::cout << key_values({{"ID", short_id(text(*policy, "ID"), invocation.flags.on("verbose"))},
-                             {"Enabled", enabled_text(*policy)},
-                             {"Type", text(*policy, "Type")},
-                             {"Target", target_text(*policy)},
-                             {"Min", std::to_string(integer(*policy, "Min"))},
-                             {"Max", std::to_string(integer(*policy, "Max"))}});
+    const JsonValue policy =
+        find_by_prefix(invocation, "/v1/scaling/policies", "/v1/scaling/policy/", "scaling policy",
+                       invocation.arguments()[0]);
+    if (const auto code = print_as_asked(invocation, policy)) return *code;
+    std::cout << key_values({{"ID", short_id(text(policy, "ID"), invocation.flags.on("verbose"))},
+                             {"Enabled", truth_text(policy, "Enabled")},
+                             {"Type", text(policy, "Type")},
+                             {"Target", target_text(policy)},
+                             {"Min", std::to_string(integer(policy, "Min"))},
+                             {"Max", std::to_string(integer(policy, "Max"))}});
     std::cout << "\nPolicy:\n";
-    return print(at(*policy, "Policy"));
+    return print(at(policy, "Policy"));
 }
 
 }  // namespace

@@ -25,27 +25,13 @@ using schema::JsonValue;
 constexpr std::int64_t default_deadline_ns = 3'600'000'000'000;
 constexpr std::chrono::milliseconds poll_interval{1000};
 
-// The node that is named, or the agent's own; reports what is wrong.
-std::optional<JsonValue> find_node(const Invocation& invocation) {
+// The node that is named, or the agent's own.
+JsonValue find_node(const Invocation& invocation) {
     const bool self = invocation.flags.on("self");
-    if (self == !invocation.arguments().empty()) {
-        report_error("Name one node, or use -self for the agent's own node");
-        return std::nullopt;
-    }
-    std::string prefix = self ? "" : invocation.arguments()[0];
-    if (self) {
-        const auto agent = invocation.api->get("/v1/agent/self");
-        if (!agent) {
-            report_error("Error querying agent: " + agent.error().message);
-            return std::nullopt;
-        }
-        prefix = text(at(at(agent->json, "stats"), "client"), "node_id");
-        if (prefix.empty()) {
-            report_error("The agent at " + invocation.api->address() + " is not a client");
-            return std::nullopt;
-        }
-    }
-    return find_by_prefix(invocation, "/v1/nodes", "/v1/node/", "node", prefix);
+    if (self == !invocation.arguments().empty())
+        throw CommandError{"Name one node, or use -self for the agent's own node"};
+    return node_by_prefix(invocation,
+                          self ? own_node_id(*invocation.api) : invocation.arguments()[0]);
 }
 
 // Tells what changes on a node that is drained, until nothing is left to wait for.
@@ -137,45 +123,33 @@ struct DrainOrder {
 };
 
 // What the flags ask for; an error names those that do not go together.
-Result<DrainOrder> read_order(const Flags& flags) {
+DrainOrder read_order(const Flags& flags) {
     DrainOrder order{flags.on("enable") || flags.on("what-if")};
     const auto* deadline = flags.value("deadline");
     const int deadlines = (deadline != nullptr ? 1 : 0) + (flags.on("force") ? 1 : 0) +
                           (flags.on("no-deadline") ? 1 : 0);
-    if (order.enable == flags.on("disable")) {
-        return fail(Errc::invalid_argument, "Either the '-enable' or '-disable' flag must be set");
-    }
-    if (deadlines > 1) {
-        return fail(Errc::invalid_argument,
-                    "-deadline, -force and -no-deadline exclude each other; give one of them");
-    }
-    if (!order.enable && deadlines > 0) {
-        return fail(Errc::invalid_argument,
-                    "-disable cancels a drain and cannot be combined with a deadline");
-    }
+    if (order.enable == flags.on("disable"))
+        throw CommandError{"Either the '-enable' or '-disable' flag must be set"};
+    if (deadlines > 1)
+        throw CommandError{
+            "-deadline, -force and -no-deadline exclude each other; give one of them"};
+    if (!order.enable && deadlines > 0)
+        throw CommandError{"-disable cancels a drain and cannot be combined with a deadline"};
     if (flags.on("force")) order.deadline_ns = -1;
     if (flags.on("no-deadline")) order.deadline_ns = 0;
     if (deadline == nullptr) return order;
     const auto parsed = parse_duration(*deadline);
-    if (!parsed || parsed->count() <= 0) {
-        return fail(Errc::invalid_argument,
-                    "-deadline is \"" + *deadline + "\"; give a duration above zero, such as 30m");
-    }
+    if (!parsed || parsed->count() <= 0)
+        throw CommandError{"-deadline is \"" + *deadline +
+                           "\"; give a duration above zero, such as 30m"};
     order.deadline_ns = parsed->count();
     return order;
 }
 
-Result<JsonValue> read_meta(const Flags& flags) {
-    JsonValue::Object meta;
-    if (const auto* message = flags.value("m")) meta.emplace_back("message", *message);
-    for (const std::string& pair : flags.values("meta")) {
-        const std::size_t equals = pair.find('=');
-        if (equals == 0 || equals == std::string::npos) {
-            return fail(Errc::invalid_argument, "-meta \"" + pair + "\" is not key=value");
-        }
-        meta.emplace_back(pair.substr(0, equals), pair.substr(equals + 1));
-    }
-    return JsonValue{std::move(meta)};
+JsonValue read_meta(const Flags& flags) {
+    JsonValue::Object meta = meta_of(flags);
+    if (const auto* message = flags.value("m")) meta.emplace(meta.begin(), "message", *message);
+    return meta;
 }
 
 JsonValue drain_body(const Flags& flags, const std::string& id, const DrainOrder& order,
@@ -196,14 +170,11 @@ int predict_drain(const Invocation& invocation) {
     if (flags.on("disable") || flags.on("monitor"))
         return report_error("-what-if predicts a new drain; leave out -disable and -monitor",
                             simulation_error);
-    const auto order = read_order(flags);
-    if (!order) return report_error(order.error().message, simulation_error);
-    const auto node = find_node(invocation);
-    if (!node) return simulation_error;
-    const std::int64_t ns = order->deadline_ns;
+    const DrainOrder order = read_order(flags);
+    const JsonValue node = find_node(invocation);
+    const std::int64_t ns = order.deadline_ns;
     const std::string deadline = ns < 0 ? "force" : ns == 0 ? "none" : std::to_string(ns) + "ns";
-    std::vector<std::string> options{"--drain=" + text(*node, "ID"),
-                                     "--drain-deadline=" + deadline};
+    std::vector<std::string> options{"--drain=" + text(node, "ID"), "--drain-deadline=" + deadline};
     if (flags.on("ignore-system")) options.emplace_back("--ignore-system");
     if (flags.on("json")) options.emplace_back("--json");
     return run_what_if(invocation, std::move(options));
@@ -211,39 +182,34 @@ int predict_drain(const Invocation& invocation) {
 
 int node_drain(const Invocation& invocation) {
     const Flags& flags = invocation.flags;
-    if (flags.on("what-if")) return predict_drain(invocation);
+    if (flags.on("what-if"))
+        return reporting_errors(simulation_error, [&] { return predict_drain(invocation); });
     if (flags.on("json") || flags.value("max-outage") != nullptr)
         return report_error("-json and -max-outage need -what-if");
     const bool only_watches = flags.on("monitor") && !flags.on("enable") && !flags.on("disable");
-    const auto order = only_watches ? Result<DrainOrder>{DrainOrder{}} : read_order(flags);
-    if (!order) return report_error(order.error().message);
-    auto meta = read_meta(flags);
-    if (!meta) return report_error(meta.error().message);
-    const auto node = find_node(invocation);
-    if (!node) return 1;
-    const std::string id = text(*node, "ID");
+    const DrainOrder order = only_watches ? DrainOrder{} : read_order(flags);
+    JsonValue meta = read_meta(flags);
+    const JsonValue node = find_node(invocation);
+    const std::string id = text(node, "ID");
     if (only_watches) {
-        if (truth(*node, "Drain")) return DrainMonitor{*invocation.api, *node}.follow();
+        if (truth(node, "Drain")) return DrainMonitor{*invocation.api, node}.follow();
         std::cout << "No drain strategy set for node " << id << "\n";
         return 0;
     }
-    const std::string verb = order->enable ? "enable" : "disable";
+    const std::string verb = order.enable ? "enable" : "disable";
     if (!confirms(invocation,
                   "Are you sure you want to " + verb + " drain mode for node \"" + id + "\"?")) {
         std::cout << "Canceling drain toggle\n";
         return 0;
     }
-    const auto changed = invocation.api->put("/v1/node/" + id + "/drain",
-                                             drain_body(flags, id, *order, std::move(*meta)));
-    if (!changed) {
-        return report_error("Error updating drain specification: " + changed.error().message);
-    }
-    std::cout << "Node \"" << id << "\" drain strategy " << (order->enable ? "set" : "unset")
+    or_fail(invocation.api->put("/v1/node/" + id + "/drain",
+                                drain_body(flags, id, order, std::move(meta))),
+            "Error updating drain specification");
+    std::cout << "Node \"" << id << "\" drain strategy " << (order.enable ? "set" : "unset")
               << std::endl;
-    if (!order->enable || flags.on("detach")) return 0;
-    const auto draining = invocation.api->get("/v1/node/" + id);
-    if (!draining) return report_error("Error querying node: " + draining.error().message);
-    return DrainMonitor{*invocation.api, draining->json}.follow();
+    if (!order.enable || flags.on("detach")) return 0;
+    const Reply draining = or_fail(invocation.api->get("/v1/node/" + id), "Error querying node");
+    return DrainMonitor{*invocation.api, draining.json}.follow();
 }
 
 int node_eligibility(const Invocation& invocation) {
@@ -251,16 +217,12 @@ int node_eligibility(const Invocation& invocation) {
     if (flags.on("enable") == flags.on("disable")) {
         return report_error("Either the '-enable' or '-disable' flag must be set");
     }
-    const auto node = find_node(invocation);
-    if (!node) return 1;
-    const std::string id = text(*node, "ID");
+    const JsonValue node = find_node(invocation);
+    const std::string id = text(node, "ID");
     const char* const eligibility = flags.on("enable") ? "eligible" : "ineligible";
-    const auto changed =
-        invocation.api->put("/v1/node/" + id + "/eligibility",
-                            JsonValue::Object{{"NodeID", id}, {"Eligibility", eligibility}});
-    if (!changed) {
-        return report_error("Error updating scheduling eligibility: " + changed.error().message);
-    }
+    or_fail(invocation.api->put("/v1/node/" + id + "/eligibility",
+                                JsonValue::Object{{"NodeID", id}, {"Eligibility", eligibility}}),
+            "Error updating scheduling eligibility");
     std::cout << "Node \"" << id << "\" scheduling eligibility set: " << eligibility
               << " for scheduling\n";
     return 0;
@@ -269,28 +231,23 @@ int node_eligibility(const Invocation& invocation) {
 // A purged node can still be waited for, so a full ID is not looked up.
 int node_fence(const Invocation& invocation) {
     std::string id = invocation.arguments()[0];
-    if (!Uuid::from_text(id)) {
-        const auto node = find_by_prefix(invocation, "/v1/nodes", "/v1/node/", "node", id);
-        if (!node) return 1;
-        id = text(*node, "ID");
-    }
-    const auto done = invocation.api->put("/v1/node/" + id + "/fence", JsonValue::Object{});
-    if (!done) return report_error("Error fencing the node: " + done.error().message);
+    if (!Uuid::from_text(id)) id = text(node_by_prefix(invocation, id), "ID");
+    or_fail(invocation.api->put("/v1/node/" + id + "/fence", JsonValue::Object{}),
+            "Error fencing the node");
     std::cout << "Node \"" << id << "\" is fenced: its lost allocations count as ended\n";
     return 0;
 }
 
 int node_gc(const Invocation& invocation) {
-    const auto node = find_node(invocation);
-    if (!node) return 1;
+    const JsonValue node = find_node(invocation);
     const auto done =
-        invocation.api->put("/v1/client/gc", JsonValue::Object{}, {{"node_id", text(*node, "ID")}});
+        invocation.api->put("/v1/client/gc", JsonValue::Object{}, {{"node_id", text(node, "ID")}});
     return done ? 0 : report_error("Error collecting garbage: " + done.error().message);
 }
 
 int node_abandon_cluster(const Invocation& invocation) {
-    const auto done = invocation.api->put("/v1/client/abandon-cluster", JsonValue::Object{});
-    if (!done) return report_error("Error abandoning the cluster: " + done.error().message);
+    or_fail(invocation.api->put("/v1/client/abandon-cluster", JsonValue::Object{}),
+            "Error abandoning the cluster");
     std::cout << "The node joins the servers that it reaches, and stops the allocations that they "
                  "do not have.\nTheir files stay until `drover node gc -self` removes them.\n";
     return 0;

@@ -14,44 +14,36 @@ namespace {
 using schema::JsonValue;
 
 int node_intro_create(const Invocation& invocation) {
-    JsonValue wanted{JsonValue::Object{}};
-    for (const auto& [flag, member] : {std::pair{"ttl", "TTL"}, std::pair{"node-name", "NodeName"},
-                                       std::pair{"node-pool", "NodePool"}}) {
-        if (const std::string* const given = invocation.flags.value(flag))
-            wanted.set(member, *given);
-    }
-    const auto reply = invocation.api->put("/v1/acl/identity/client-introduction-token", wanted);
-    if (!reply)
-        return report_error("Error generating introduction token: " + reply.error().message);
-    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
+    const auto given = invocation.flags.renamed(
+        {{"ttl", "TTL"}, {"node-name", "NodeName"}, {"node-pool", "NodePool"}});
+    const JsonValue wanted = JsonValue::Object(given.begin(), given.end());
+    const Reply reply =
+        or_fail(invocation.api->put("/v1/acl/identity/client-introduction-token", wanted),
+                "Error generating introduction token");
+    if (const auto code = print_as_asked(invocation, reply.json)) return *code;
     // Without a terminal, print only the token, so that it can be redirected to intro_token.jwt.
     if (os::is_terminal(STDOUT_FILENO))
         std::cout << "Successfully generated client introduction token:\n\n";
-    std::cout << text(reply->json, "JWT") << "\n";
+    std::cout << text(reply.json, "JWT") << "\n";
     return 0;
 }
 
-// Returns the query parameters that select the node. Prints an error and returns nullopt on
-// failure.
-std::optional<Parameters> identity_node_of(const Invocation& invocation) {
-    if (invocation.arguments().empty()) return Parameters{};
-    const auto node =
-        find_by_prefix(invocation, "/v1/nodes", "/v1/node/", "node", invocation.arguments()[0]);
-    if (!node) return std::nullopt;
-    return Parameters{std::pair<std::string, std::string>{"node_id", text(*node, "ID")}};
+// Returns the query parameters that select the node.
+Parameters identity_node_of(const Invocation& invocation) {
+    if (invocation.arguments().empty()) return {};
+    return {{"node_id", text(node_by_prefix(invocation, invocation.arguments()[0]), "ID")}};
 }
 
 int node_identity_get(const Invocation& invocation) {
-    const auto node = identity_node_of(invocation);
-    if (!node) return 1;
-    const auto reply = invocation.api->get("/v1/client/identity", *node);
-    if (!reply) return report_error("Error reading the node's identity: " + reply.error().message);
-    if (const auto code = print_as_asked(invocation, at(reply->json, "Claims"))) return *code;
+    const Parameters node = identity_node_of(invocation);
+    const Reply reply = or_fail(invocation.api->get("/v1/client/identity", node),
+                                "Error reading the node's identity");
+    if (const auto code = print_as_asked(invocation, at(reply.json, "Claims"))) return *code;
     std::vector<Row> rows;
-    for (const auto& [name, value] : object(reply->json, "Claims")) {
+    for (const auto& [name, value] : object(reply.json, "Claims")) {
         rows.push_back({name, value.integer() != nullptr
                                   ? time_text(*value.integer() * 1'000'000'000)
-                                  : text(at(reply->json, "Claims"), name)});
+                                  : text(at(reply.json, "Claims"), name)});
     }
     std::ranges::sort(rows);
     std::ranges::stable_partition(rows,
@@ -62,10 +54,9 @@ int node_identity_get(const Invocation& invocation) {
 }
 
 int node_identity_renew(const Invocation& invocation) {
-    const auto node = identity_node_of(invocation);
-    if (!node) return 1;
-    const auto reply = invocation.api->put("/v1/client/identity/renew", JsonValue::Object{}, *node);
-    if (!reply) return report_error("Error renewing the node's identity: " + reply.error().message);
+    const Parameters node = identity_node_of(invocation);
+    or_fail(invocation.api->put("/v1/client/identity/renew", JsonValue::Object{}, node),
+            "Error renewing the node's identity");
     std::cout << "The node has a new identity\n";
     return 0;
 }

@@ -24,7 +24,7 @@ int node_meta_apply(const Invocation& invocation) {
     }
     if (meta.object()->empty()) return report_error("Give at least one key=value, or -unset=key");
     Parameters parameters;
-    if (!add_node_parameter(invocation, parameters)) return 1;
+    add_node_parameter(invocation, parameters);
     const std::string node = parameters.empty() ? "" : parameters.front().second;
     const auto reply = invocation.api->post(
         "/v1/client/metadata", JsonValue::Object{{"NodeID", node}, {"Meta", meta}}, parameters);
@@ -42,14 +42,14 @@ std::string meta_block(const JsonValue::Object& members) {
 
 int node_meta_read(const Invocation& invocation) {
     Parameters parameters;
-    if (!add_node_parameter(invocation, parameters)) return 1;
-    const auto reply = invocation.api->get("/v1/client/metadata", parameters);
-    if (!reply) return report_error("Error reading node metadata: " + reply.error().message);
-    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
+    add_node_parameter(invocation, parameters);
+    const Reply reply = or_fail(invocation.api->get("/v1/client/metadata", parameters),
+                                "Error reading node metadata");
+    if (const auto code = print_as_asked(invocation, reply.json)) return *code;
     std::cout << "All Meta\n"
-              << meta_block(object(reply->json, "Meta")) << "\nDynamic Meta\n"
-              << meta_block(object(reply->json, "Dynamic")) << "\nStatic Meta\n"
-              << meta_block(object(reply->json, "Static"));
+              << meta_block(object(reply.json, "Meta")) << "\nDynamic Meta\n"
+              << meta_block(object(reply.json, "Dynamic")) << "\nStatic Meta\n"
+              << meta_block(object(reply.json, "Static"));
     return 0;
 }
 
@@ -64,14 +64,14 @@ int node_config(const Invocation& invocation) {
         Parameters parameters;
         for (const std::string& one : invocation.arguments())
             parameters.emplace_back("address", one);
-        const auto reply = invocation.api->put("/v1/agent/servers", {}, parameters);
-        if (!reply) return report_error("Error updating server list: " + reply.error().message);
+        or_fail(invocation.api->put("/v1/agent/servers", {}, parameters),
+                "Error updating server list");
         std::cout << "Updated server list\n";
         return 0;
     }
-    const auto reply = invocation.api->get("/v1/agent/servers");
-    if (!reply) return report_error("Error querying server list: " + reply.error().message);
-    for (const JsonValue& one : elements(reply->json)) {
+    const Reply reply =
+        or_fail(invocation.api->get("/v1/agent/servers"), "Error querying server list");
+    for (const JsonValue& one : elements(reply.json)) {
         if (one.text() != nullptr) std::cout << *one.text() << "\n";
     }
     return 0;

@@ -70,7 +70,7 @@ std::string without_comments(std::string_view text) {
     return kept;
 }
 
-std::optional<JsonValue> find_pool(const Invocation& invocation) {
+JsonValue find_pool(const Invocation& invocation) {
     return find_by_name(invocation, list_path, one_path, "node pool", invocation.arguments()[0]);
 }
 
@@ -81,34 +81,32 @@ std::string truth_or_unset(const JsonValue& json, std::string_view name) {
 
 int node_pool_apply(const Invocation& invocation) {
     const std::string& path = invocation.arguments()[0];
-    auto contents = read_source(path);
-    if (!contents) return report_error("Error reading the node pool: " + contents.error().message);
-    const auto pool = read_node_pool({path, std::move(*contents), invocation.flags.on("json")});
-    if (!pool) return report_error("Error reading the node pool: " + pool.error().message);
-    const auto reply = invocation.api->put(list_path, schema::to_json_value(*pool));
-    if (!reply) return report_error("Error applying node pool: " + reply.error().message);
-    std::cout << "Node pool \"" << pool->name() << "\" is as described\n";
+    std::string contents = or_fail(read_source(path), "Error reading the node pool");
+    const auto pool =
+        or_fail(read_node_pool({path, std::move(contents), invocation.flags.on("json")}),
+                "Error reading the node pool");
+    or_fail(invocation.api->put(list_path, schema::to_json_value(pool)),
+            "Error applying node pool");
+    std::cout << "Node pool \"" << pool.name() << "\" is as described\n";
     return 0;
 }
 
 int node_pool_delete(const Invocation& invocation) {
     const std::string& name = invocation.arguments()[0];
-    const auto reply = invocation.api->remove(one_path + segment(name));
-    if (!reply) return report_error("Error deleting node pool: " + reply.error().message);
+    or_fail(invocation.api->remove(one_path + segment(name)), "Error deleting node pool");
     std::cout << "Node pool \"" << name << "\" is deleted\n";
     return 0;
 }
 
 int node_pool_info(const Invocation& invocation) {
-    const auto pool = find_pool(invocation);
-    if (!pool) return 1;
-    if (const auto code = print_as_asked(invocation, *pool)) return *code;
-    const JsonValue& scheduler = at(*pool, "SchedulerConfiguration");
+    const JsonValue pool = find_pool(invocation);
+    if (const auto code = print_as_asked(invocation, pool)) return *code;
+    const JsonValue& scheduler = at(pool, "SchedulerConfiguration");
     const std::string algorithm = text(scheduler, "SchedulerAlgorithm");
     std::cout
-        << key_values({{"Name", text(*pool, "Name")}, {"Description", text(*pool, "Description")}})
+        << key_values({{"Name", text(pool, "Name")}, {"Description", text(pool, "Description")}})
         << "\nMetadata\n"
-        << meta_text(*pool) << "\nScheduler Configuration\n"
+        << meta_text(pool) << "\nScheduler Configuration\n"
         << key_values({{"Scheduler Algorithm", algorithm.empty() ? "as the cluster" : algorithm},
                        {"Memory Oversubscription",
                         truth_or_unset(scheduler, "MemoryOversubscriptionEnabled")}});
@@ -116,8 +114,7 @@ int node_pool_info(const Invocation& invocation) {
 }
 
 int node_pool_init(const Invocation& invocation) {
-    const std::string* const told = invocation.flags.value("out");
-    const std::string format = told == nullptr ? "hcl" : *told;
+    const std::string format = invocation.flags.value_or("out", "hcl");
     if (format != "hcl" && format != "json") {
         return report_error("-out=\"" + format + "\": write hcl or json");
     }
@@ -130,47 +127,37 @@ int node_pool_init(const Invocation& invocation) {
 }
 
 int node_pool_list(const Invocation& invocation) {
-    const auto reply = invocation.api->get(list_path, paging(invocation.flags));
-    if (!reply) return report_error("Error querying node pools: " + reply.error().message);
-    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
+    const Reply reply = or_fail(invocation.api->get(list_path, paging(invocation.flags)),
+                                "Error querying node pools");
+    if (const auto code = print_as_asked(invocation, reply.json)) return *code;
     std::vector<Row> rows{{"Name", "Description"}};
-    for (const auto& pool : elements(reply->json)) {
+    for (const auto& pool : elements(reply.json)) {
         rows.push_back({text(pool, "Name"), text(pool, "Description")});
     }
     std::cout << columns(rows);
-    return tell_next_page(*reply);
+    return tell_next_page(reply);
 }
 
 int node_pool_nodes(const Invocation& invocation) {
-    const auto pool = find_pool(invocation);
-    if (!pool) return 1;
-    const auto reply = invocation.api->get(one_path + segment(text(*pool, "Name")) + "/nodes",
-                                           paging(invocation.flags));
-    if (!reply) return report_error("Error querying nodes: " + reply.error().message);
-    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
-    print_nodes(invocation, reply->json);
-    return tell_next_page(*reply);
+    const JsonValue pool = find_pool(invocation);
+    const Reply reply =
+        or_fail(invocation.api->get(one_path + segment(text(pool, "Name")) + "/nodes",
+                                    paging(invocation.flags)),
+                "Error querying nodes");
+    if (const auto code = print_as_asked(invocation, reply.json)) return *code;
+    print_nodes(invocation, reply.json);
+    return tell_next_page(reply);
 }
 
 int node_pool_jobs(const Invocation& invocation) {
-    const auto pool = find_pool(invocation);
-    if (!pool) return 1;
-    const auto reply = invocation.api->get(one_path + segment(text(*pool, "Name")) + "/jobs",
-                                           paging(invocation.flags));
-    if (!reply) return report_error("Error querying jobs: " + reply.error().message);
-    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
-    print_jobs(invocation, reply->json);
-    return tell_next_page(*reply);
-}
-
-std::vector<FlagSpec> listing(std::vector<FlagSpec> flags = {}) {
-    flags.insert(flags.end(),
-                 {json_flag,
-                  template_flag,
-                  {"filter", true, "list only the results that match this filter expression"},
-                  {"per-page", true, "maximum number of results per page"},
-                  {"page-token", true, "pagination token that the previous page printed"}});
-    return flags;
+    const JsonValue pool = find_pool(invocation);
+    const Reply reply =
+        or_fail(invocation.api->get(one_path + segment(text(pool, "Name")) + "/jobs",
+                                    paging(invocation.flags)),
+                "Error querying jobs");
+    if (const auto code = print_as_asked(invocation, reply.json)) return *code;
+    print_jobs(invocation, reply.json);
+    return tell_next_page(reply);
 }
 
 }  // namespace
@@ -206,16 +193,16 @@ std::vector<Command> node_pool_commands() {
         {.names = {"node pool jobs"},
          .usage = "[options] <node-pool>",
          .summary = "List the jobs that use a node pool",
-         .flags = listing(),
+         .flags = paged_list_flags(),
          .run = node_pool_jobs},
         {.names = {"node pool list"},
          .summary = "List node pools",
-         .flags = listing(),
+         .flags = paged_list_flags(),
          .run = node_pool_list},
         {.names = {"node pool nodes"},
          .usage = "[options] <node-pool>",
          .summary = "List the nodes in a node pool",
-         .flags = listing({verbose_flag}),
+         .flags = joined_flags({verbose_flag}, paged_list_flags()),
          .run = node_pool_nodes},
     };
 }

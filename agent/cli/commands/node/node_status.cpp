@@ -12,8 +12,6 @@ namespace {
 
 using schema::JsonValue;
 
-std::int64_t mebibytes(std::int64_t count) { return count << 20; }
-
 std::string running_on(const Invocation& invocation, const std::string& node) {
     const auto held = invocation.api->get("/v1/node/" + node + "/allocations");
     if (!held || held->json.array() == nullptr) return "?";
@@ -27,12 +25,12 @@ int list_nodes(const Invocation& invocation) {
     if (invocation.flags.on("os")) parameters.emplace_back("os", "true");
     const bool is_paged = invocation.flags.value("per-page") != nullptr ||
                           invocation.flags.value("page-token") != nullptr;
-    const auto reply = is_paged ? invocation.api->get("/v1/nodes", parameters)
-                                : invocation.api->list("/v1/nodes", parameters);
-    if (!reply) return report_error("Error querying node status: " + reply.error().message);
-    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
-    print_nodes(invocation, reply->json);
-    return is_paged ? tell_next_page(*reply) : 0;
+    const auto reply = or_fail(is_paged ? invocation.api->get("/v1/nodes", parameters)
+                                        : invocation.api->list("/v1/nodes", parameters),
+                               "Error querying node status");
+    if (const auto code = print_as_asked(invocation, reply.json)) return *code;
+    print_nodes(invocation, reply.json);
+    return is_paged ? tell_next_page(reply) : 0;
 }
 
 }  // namespace
@@ -193,9 +191,8 @@ int show_node(const Invocation& invocation, const JsonValue& node) {
     if (const auto code = print_as_asked(invocation, node)) return *code;
     const bool verbose = invocation.flags.on("verbose"), brief = invocation.flags.on("short");
     const std::string id = text(node, "ID");
-    const auto allocations = invocation.api->get("/v1/node/" + id + "/allocations");
-    if (!allocations)
-        return report_error("Error querying node allocations: " + allocations.error().message);
+    const Reply allocations = or_fail(invocation.api->get("/v1/node/" + id + "/allocations"),
+                                      "Error querying node allocations");
     JsonValue usage;
     if (!brief && text(node, "Status") == "ready") {
         auto reply = invocation.api->get("/v1/client/stats", {{"node_id", id}});
@@ -206,35 +203,24 @@ int show_node(const Invocation& invocation, const JsonValue& node) {
         if (const auto waits = fetch_waits(*invocation.api, node_scope(id)))
             print_waits(*waits, node_scope(id), invocation.api->region());
         print_events(node);
-        print_allocated(node, allocations->json);
-        print_used_by_allocations(invocation, node, allocations->json);
+        print_allocated(node, allocations.json);
+        print_used_by_allocations(invocation, node, allocations.json);
         print_used_by_host(node, usage);
     }
-    std::cout << "\nAllocations\n" << allocation_rows(allocations->json, verbose);
+    std::cout << "\nAllocations\n" << allocation_rows(allocations.json, verbose);
     if (!verbose || brief) return 0;
-    std::vector<std::pair<std::string, std::string>> attributes;
-    for (const auto& [name, value] : object(node, "Attributes")) {
-        attributes.emplace_back(name, value.text() == nullptr ? "" : *value.text());
-    }
-    std::cout << "\nAttributes\n" << key_values(attributes);
+    std::cout << "\nAttributes\n" << members_text(node, "Attributes");
     return 0;
 }
 
 int node_status(const Invocation& invocation) {
     if (invocation.flags.on("self")) {
-        const auto self = invocation.api->get("/v1/agent/self");
-        if (!self) return report_error("Error querying agent: " + self.error().message);
-        const std::string id = text(at(at(self->json, "stats"), "client"), "node_id");
-        if (id.empty())
-            return report_error("The agent at " + invocation.api->address() + " is not a client");
-        const auto node = invocation.api->get("/v1/node/" + id);
-        if (!node) return report_error("Error querying node: " + node.error().message);
-        return show_node(invocation, node->json);
+        const std::string path = "/v1/node/" + own_node_id(*invocation.api);
+        return show_node(invocation,
+                         or_fail(invocation.api->get(path), "Error querying node").json);
     }
     if (invocation.arguments().empty()) return list_nodes(invocation);
-    const auto node =
-        find_by_prefix(invocation, "/v1/nodes", "/v1/node/", "node", invocation.arguments()[0]);
-    return node ? show_node(invocation, *node) : 1;
+    return show_node(invocation, node_by_prefix(invocation, invocation.arguments()[0]));
 }
 
 }  // namespace
@@ -254,9 +240,9 @@ std::vector<Command> node_status_commands() {
                    template_flag,
                    verbose_flag,
                    ui_flag,
-                   {"filter", true, "list only the results that match this filter expression"},
-                   {"per-page", true, "maximum number of results per page"},
-                   {"page-token", true, "pagination token that the previous page printed"}},
+                   filter_flag,
+                   per_page_flag,
+                   page_token_flag},
          .run = node_status},
     };
 }

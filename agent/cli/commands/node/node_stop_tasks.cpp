@@ -11,15 +11,14 @@
 namespace drover::agent::cli {
 namespace {
 
-Result<void> stop_tasks(const Config& config, bool purges) {
+void stop_tasks(const Config& config, bool purges) {
     if (is_back_with_nomad(config)) {
         std::cout << "Nomad has run since the takeover, so the tasks are left to it.\n";
-        return {};
+        return;
     }
-    return StoppedNode::open(config).and_then([&](const std::unique_ptr<StoppedNode>& node) {
-        return node->stop_tasks(std::cout).and_then(
-            [&] { return purges ? node->remove_tasks() : Result<void>{}; });
-    });
+    const std::unique_ptr<StoppedNode> node = or_fail(StoppedNode::open(config), "Error");
+    or_fail(node->stop_tasks(std::cout), "Error");
+    if (purges) or_fail(node->remove_tasks(), "Error");
 }
 
 Result<void> check_server_stopped(const Config& config) {
@@ -32,13 +31,11 @@ Result<void> check_server_stopped(const Config& config) {
 
 int node_stop_tasks(const Invocation& invocation) {
     const bool purges = invocation.flags.on("purge");
-    const auto done = config_of_stopped_agent(invocation).and_then([&](const Config& config) {
-        if (!purges) return stop_tasks(config, false);
-        return check_server_stopped(config)
-            .and_then([&] { return stop_tasks(config, true); })
-            .and_then([&] { return delete_agent_data(config, std::cout); });
-    });
-    return done ? 0 : report_error("Error: " + done.error().message);
+    const Config config = or_fail(config_of_stopped_agent(invocation), "Error");
+    if (purges) or_fail(check_server_stopped(config), "Error");
+    stop_tasks(config, purges);
+    if (purges) or_fail(delete_agent_data(config, std::cout), "Error");
+    return 0;
 }
 
 }  // namespace

@@ -21,17 +21,6 @@ namespace {
 using migration::Findings;
 using FindingKind = migration::Finding::Kind;
 
-Result<std::string> download_snapshot(ApiClient& api) {
-    std::string bytes;
-    return api
-        .stream("/v1/operator/snapshot", {},
-                [&](std::string_view part) {
-                    bytes += part;
-                    return true;
-                })
-        .map([&] { return std::move(bytes); });
-}
-
 Result<Config> review_config(const std::string& paths, Findings& all) {
     const std::string subject = "configuration " + paths;
     auto config = merged_config(split<std::string>(paths, ','));
@@ -128,7 +117,7 @@ Result<Findings> review_before_move(const Invocation& invocation) {
                     "it was not checked; name its files as arguments"});
     const std::string* const name = invocation.flags.value("snapshot");
     const auto file = name != nullptr ? io::read_whole_file(*name, std::size_t{2} << 30)
-                                      : download_snapshot(*invocation.api);
+                                      : invocation.api->download("/v1/operator/snapshot");
     if (!file) return tl::unexpected{file.error()};
     if (!io::is_nomad_snapshot(*file))
         return fail(Errc::invalid_argument,
@@ -146,7 +135,7 @@ Result<Findings> review_before_move(const Invocation& invocation) {
 }
 
 Result<Findings> review_before_release(ApiClient& api) {
-    const auto file = download_snapshot(api);
+    const auto file = api.download("/v1/operator/snapshot");
     const auto loaded =
         file.and_then([](const std::string& bytes) { return server::load_snapshot(bytes, {}); });
     if (!loaded) return tl::unexpected{loaded.error()};

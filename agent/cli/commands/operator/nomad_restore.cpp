@@ -11,20 +11,16 @@
 namespace drover::agent::cli {
 
 int restore_nomad_snapshot(const Invocation& invocation) {
-    const auto failed = [](const Error& error) {
-        return report_error("Error restoring snapshot: " + error.message);
-    };
-    const auto keys = merged_config(invocation.flags.values("config")).map(key_conversion);
-    if (!keys) return failed(keys.error());
-    const auto cluster = io::read_whole_file(invocation.arguments().front(), std::size_t{2} << 30)
-                             .and_then([&](const std::string& file) {
-                                 return io::read_nomad_snapshot(file, &*keys, std::cerr);
-                             });
-    if (!cluster) return failed(cluster.error());
-    const auto reply = invocation.api->put_file("/v1/operator/snapshot", cluster->file());
-    if (!reply) return failed(reply.error());
-    if (invocation.flags.on("json")) return print(reply->json);
-    const state::Tables& tables = cluster->view.tables();
+    const std::string context = "Error restoring snapshot";
+    const auto keys =
+        or_fail(merged_config(invocation.flags.values("config")).map(key_conversion), context);
+    const auto file =
+        or_fail(io::read_whole_file(invocation.arguments().front(), std::size_t{2} << 30), context);
+    const auto cluster = or_fail(io::read_nomad_snapshot(file, &keys, std::cerr), context);
+    const Reply reply =
+        or_fail(invocation.api->put_file("/v1/operator/snapshot", cluster.file()), context);
+    if (invocation.flags.on("json")) return print(reply.json);
+    const state::Tables& tables = cluster.view.tables();
     std::cout << "Snapshot restored, with "
               << views::counted(std::ssize(tables.of<state::Nodes>()), "node") << ", "
               << views::counted(std::ssize(tables.of<state::Jobs>()), "job") << " and "

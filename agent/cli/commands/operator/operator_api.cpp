@@ -25,7 +25,7 @@ bool is_http_word(const std::string& word) {
     });
 }
 
-Result<std::string> piped_body() {
+std::string piped_body() {
     constexpr std::size_t bytes_max = std::size_t{256} << 20;
     const auto input = os::status_of(STDIN_FILENO);
     std::string body;
@@ -33,8 +33,7 @@ Result<std::string> piped_body() {
     std::string piece(std::size_t{64} << 10, '\0');
     while (std::cin.read(piece.data(), std::ssize(piece)).gcount() > 0) {
         body.append(piece, 0, static_cast<std::size_t>(std::cin.gcount()));
-        if (body.size() > bytes_max)
-            return fail(Errc::invalid_argument, "Standard input holds more than 256 MiB");
+        if (body.size() > bytes_max) throw CommandError{"Standard input holds more than 256 MiB"};
     }
     return body;
 }
@@ -64,26 +63,22 @@ void read_target(const Invocation& invocation, RawRequest& request) {
     }
 }
 
-Result<RawRequest> read_request(const Invocation& invocation) {
+RawRequest read_request(const Invocation& invocation) {
     RawRequest request;
     read_target(invocation, request);
     for (const std::string& header : invocation.flags.values("H")) {
         const std::size_t colon = header.find(':');
         if (colon == std::string::npos || !is_http_word(header.substr(0, colon)) ||
             header.find_first_of("\r\n") != std::string::npos)
-            return fail(Errc::invalid_argument, "-H: write one header, as \"Name: value\"");
+            throw CommandError{"-H: write one header, as \"Name: value\""};
         const std::size_t value = std::min(header.find_first_not_of(' ', colon + 1), header.size());
         request.headers.emplace_back(header.substr(0, colon), header.substr(value));
     }
     request.method = invocation.flags.value_or("X", "");
-    if (request.method != "GET" && request.method != "HEAD") {
-        auto body = piped_body();
-        if (!body) return tl::unexpected{body.error()};
-        request.body = std::move(*body);
-    }
+    if (request.method != "GET" && request.method != "HEAD") request.body = piped_body();
     if (request.method.empty()) request.method = request.body.empty() ? "GET" : "POST";
     if (is_http_word(request.method)) return request;
-    return fail(Errc::invalid_argument, "-X=\"" + request.method + "\": write a method, as PUT");
+    throw CommandError{"-X=\"" + request.method + "\": write a method, as PUT"};
 }
 
 std::string for_shell(const std::string& word) {
@@ -121,28 +116,26 @@ int print_curl(const Invocation& invocation, const RawRequest& request) {
     return 0;
 }
 
-bool print_piece(std::string_view piece) { return (raw_output() << piece << std::flush).good(); }
-
 int operator_api(const Invocation& invocation) {
-    auto request = read_request(invocation);
-    if (!request) return report_error(request.error().message);
-    if (invocation.flags.on("dryrun")) return print_curl(invocation, *request);
+    RawRequest request = read_request(invocation);
+    if (invocation.flags.on("dryrun")) return print_curl(invocation, request);
     io::HttpClientOptions options = invocation.api->options();
-    options.address = request->address;
+    options.address = request.address;
     std::erase_if(options.headers, [&](const auto& usual) {
-        return io::find_header(request->headers, usual.first) != nullptr;
+        return io::find_header(request.headers, usual.first) != nullptr;
     });
-    const auto http = io::HttpClient::create(std::move(options));
-    if (!http) return report_error("Error initializing client: " + http.error().message);
+    const auto http =
+        or_fail(io::HttpClient::create(std::move(options)), "Error initializing client");
     const bool verbose = invocation.flags.on("verbose");
-    if (verbose) std::cerr << "> " << request->method << " " << request->target << " HTTP/1.1\n";
-    const auto response = (*http)->stream(request->method, request->target,
-                                          std::move(request->body), print_piece, request->headers);
-    if (!response) return report_error("Error performing request: " + response.error().message);
-    raw_output() << response->body << std::flush;
+    if (verbose) std::cerr << "> " << request.method << " " << request.target << " HTTP/1.1\n";
+    const auto response =
+        or_fail(http->stream(request.method, request.target, std::move(request.body), write_chunk,
+                             request.headers),
+                "Error performing request");
+    raw_output() << response.body << std::flush;
     if (!verbose) return 0;
-    std::cerr << "\n< HTTP/1.1 " << response->status << "\n";
-    for (const auto& [name, value] : response->headers)
+    std::cerr << "\n< HTTP/1.1 " << response.status << "\n";
+    for (const auto& [name, value] : response.headers)
         std::cerr << "< " << name << ": " << value << "\n";
     return 0;
 }
@@ -156,14 +149,13 @@ int operator_metrics(const Invocation& invocation) {
     if (format == "prometheus") {
         if (is_shaped)
             return report_error("-json and -t cannot be combined with -format=prometheus");
-        const auto done = invocation.api->stream("/v1/metrics", {{"format", format}}, print_piece);
+        const auto done = invocation.api->stream("/v1/metrics", {{"format", format}}, write_chunk);
         return done ? 0 : report_error("Error getting metrics: " + done.error().message);
     }
-    const auto reply = invocation.api->get("/v1/metrics");
-    if (!reply) return report_error("Error getting metrics: " + reply.error().message);
-    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
-    if (flags.on("pretty")) return print(reply->json);
-    raw_output() << schema::print_json(reply->json) << "\n";
+    const Reply reply = or_fail(invocation.api->get("/v1/metrics"), "Error getting metrics");
+    if (const auto code = print_as_asked(invocation, reply.json)) return *code;
+    if (flags.on("pretty")) return print(reply.json);
+    raw_output() << schema::print_json(reply.json) << "\n";
     return 0;
 }
 

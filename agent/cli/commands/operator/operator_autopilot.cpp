@@ -37,50 +37,35 @@ constexpr AutopilotSetting autopilot_settings[]{
     {"disable-upgrade-migration", "DisableUpgradeMigration", SettingKind::truth, only_false},
     {"enable-custom-upgrades", "EnableCustomUpgrades", SettingKind::truth, only_false}};
 
-std::string plain_text(const JsonValue& json, std::string_view name) {
-    const JsonValue& value = at(json, name);
-    return value.text() != nullptr ? *value.text() : schema::print_json(value);
-}
-
 int autopilot_get_config(const Invocation& invocation) {
-    const auto reply = invocation.api->get(autopilot_path);
-    if (!reply)
-        return report_error("Error querying Autopilot configuration: " + reply.error().message);
-    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
+    const Reply reply =
+        or_fail(invocation.api->get(autopilot_path), "Error querying Autopilot configuration");
+    if (const auto code = print_as_asked(invocation, reply.json)) return *code;
     for (const AutopilotSetting& one : autopilot_settings)
-        std::cout << one.name << " = " << plain_text(reply->json, one.name) << "\n";
+        std::cout << one.name << " = " << scalar_text(reply.json, one.name) << "\n";
     return 0;
 }
 
-Result<JsonValue> setting_value(const Flags& flags, const AutopilotSetting& setting) {
+JsonValue setting_value(const Flags& flags, const AutopilotSetting& setting) {
     if (setting.kind == SettingKind::truth) return JsonValue{flags.on(setting.flag)};
-    if (setting.kind == SettingKind::count) {
-        const auto count = flags.count(setting.flag, 0);
-        if (!count) return tl::unexpected{count.error()};
-        return JsonValue{*count};
-    }
-    const auto duration = flags.duration(setting.flag, {});
-    if (!duration) return tl::unexpected{duration.error()};
-    return JsonValue{drover::duration_text(*duration)};
+    if (setting.kind == SettingKind::count) return JsonValue{or_fail(flags.count(setting.flag, 0))};
+    return JsonValue{drover::duration_text(or_fail(flags.duration(setting.flag, {})))};
 }
 
 int autopilot_set_config(const Invocation& invocation) {
-    auto standing = invocation.api->get(autopilot_path);
-    if (!standing)
-        return report_error("Error querying Autopilot configuration: " + standing.error().message);
-    JsonValue& wanted = standing->json;
+    Reply standing =
+        or_fail(invocation.api->get(autopilot_path), "Error querying Autopilot configuration");
+    JsonValue& wanted = standing.json;
     if (wanted.object() == nullptr) return report_error("The agent answered with no configuration");
     for (const AutopilotSetting& one : autopilot_settings) {
         if (invocation.flags.value(one.flag) == nullptr) continue;
-        auto value = setting_value(invocation.flags, one);
-        if (!value) return report_error(value.error().message);
-        wanted.set(one.name, std::move(*value));
+        wanted.set(one.name, setting_value(invocation.flags, one));
     }
-    const auto reply = invocation.api->put(
-        autopilot_path, wanted, {{"cas", std::to_string(integer(wanted, "ModifyIndex"))}});
-    if (!reply)
-        return report_error("Error setting Autopilot configuration: " + reply.error().message);
-    if (reply->json != JsonValue{true})
+    const Reply reply =
+        or_fail(invocation.api->put(autopilot_path, wanted,
+                                    {{"cas", std::to_string(integer(wanted, "ModifyIndex"))}}),
+                "Error setting Autopilot configuration");
+    if (reply.json != JsonValue{true})
         return report_error("Another user has changed the configuration meanwhile; try again");
     std::cout << "Configuration updated!\n";
     return 0;
@@ -88,11 +73,11 @@ int autopilot_set_config(const Invocation& invocation) {
 
 int autopilot_health(const Invocation& invocation) {
     // The API returns status 429, with the usual body, if the cluster is unhealthy.
-    const auto reply = invocation.api->get_despite(429, "/v1/operator/autopilot/health");
-    if (!reply) return report_error("Error querying Autopilot health: " + reply.error().message);
-    const JsonValue& health = reply->json;
+    const Reply reply = or_fail(invocation.api->get_despite(429, "/v1/operator/autopilot/health"),
+                                "Error querying Autopilot health");
+    const JsonValue& health = reply.json;
     if (const auto code = print_as_asked(invocation, health)) return *code;
-    std::cout << "Healthy: " << plain_text(health, "Healthy")
+    std::cout << "Healthy: " << scalar_text(health, "Healthy")
               << "\nFailureTolerance: " << integer(health, "FailureTolerance")
               << "\nLeader: " << text(health, "Leader") << "\nVoters:\n";
     for (const JsonValue& voter : list(health, "Voters")) {
@@ -103,7 +88,7 @@ int autopilot_health(const Invocation& invocation) {
     std::vector<Row> rows{heads};
     for (const JsonValue& server : list(health, "Servers")) {
         Row& row = rows.emplace_back();
-        for (const std::string& head : heads) row.push_back(plain_text(server, head));
+        for (const std::string& head : heads) row.push_back(scalar_text(server, head));
     }
     std::cout << "Servers:\n" << columns(rows);
     return 0;

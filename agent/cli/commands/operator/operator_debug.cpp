@@ -6,7 +6,6 @@
 #include <csignal>
 #include <cstdlib>
 #include <cstring>
-#include <ctime>
 #include <iostream>
 #include <thread>
 
@@ -45,7 +44,7 @@ std::string folder_name(std::string name) {
     return name.empty() || name.starts_with('.') ? "_" + name : name;
 }
 
-Result<void> choose_servers(const Invocation& invocation, CapturePlan& plan) {
+void choose_servers(const Invocation& invocation, CapturePlan& plan) {
     const auto members = invocation.api->get("/v1/agent/members");
     const std::string region = members ? text(members->json, "ServerRegion") : "";
     for (const std::string& wanted :
@@ -61,59 +60,47 @@ Result<void> choose_servers(const Invocation& invocation, CapturePlan& plan) {
                 plan.servers.push_back({"server/" + folder_name(name), {{"server_id", name}}});
         }
         if (wanted != "all" && plan.servers.size() == before)
-            return fail(Errc::not_found, "No server with name or prefix \"" + wanted + "\" found");
+            throw CommandError{"No server with name or prefix \"" + wanted + "\" found"};
     }
-    return {};
 }
 
-Result<void> choose_nodes(const Invocation& invocation, CapturePlan& plan) {
+void choose_nodes(const Invocation& invocation, CapturePlan& plan) {
     // Each log stream needs a connection, and an agent limits its connections.
     constexpr std::int64_t streams_max = 64;
     const Flags& flags = invocation.flags;
-    const auto most = flags.count("max-nodes", 10);
-    if (!most) return tl::unexpected{most.error()};
-    const std::int64_t limit = *most == 0 ? streams_max : std::min(*most, streams_max);
-    const auto nodes = invocation.api->list("/v1/nodes", {{"stale", "true"}});
-    if (!nodes) return tl::unexpected{nodes.error()};
+    const auto most = or_fail(flags.count("max-nodes", 10));
+    const std::int64_t limit = most == 0 ? streams_max : std::min(most, streams_max);
+    const Reply nodes = or_fail(invocation.api->list("/v1/nodes", {{"stale", "true"}}));
     const std::string* const node_class = flags.value("node-class");
     for (const std::string& wanted : split_at_commas({flags.value_or("node-id", "all")})) {
         bool is_found = wanted == "all";
-        for (const JsonValue& one : elements(nodes->json)) {
+        for (const JsonValue& one : elements(nodes.json)) {
             const std::string id = text(one, "ID");
             if (wanted == "all" ? text(one, "Status") == "down" : !id.starts_with(wanted)) continue;
             if (node_class != nullptr && text(one, "NodeClass") != *node_class) continue;
             is_found = true;
             if (std::ssize(plan.nodes) == limit) {
                 std::cerr << "Warning: only the first " << limit << " nodes are captured\n";
-                return {};
+                return;
             }
             plan.nodes.push_back({"client/" + folder_name(id), {{"node_id", id}}});
         }
-        if (!is_found)
-            return fail(Errc::not_found, "No node(s) with prefix \"" + wanted + "\" found");
+        if (!is_found) throw CommandError{"No node(s) with prefix \"" + wanted + "\" found"};
     }
-    return {};
 }
 
-Result<CapturePlan> plan_capture(const Invocation& invocation) {
+CapturePlan plan_capture(const Invocation& invocation) {
     const Flags& flags = invocation.flags;
-    const auto duration = flags.duration("duration", 5min);
-    if (!duration) return tl::unexpected{duration.error()};
-    const auto interval = flags.duration("interval", std::min<Duration>(30s, *duration));
-    const auto profile_duration = flags.duration("pprof-duration", 1s);
-    const auto profile_interval = flags.duration("pprof-interval", 30s);
-    for (const auto* const one : {&interval, &profile_duration, &profile_interval}) {
-        if (!*one) return tl::unexpected{one->error()};
-    }
-    if (*interval > *duration || *interval == Duration{})
-        return fail(Errc::invalid_argument, "-interval must be above 0 and at most -duration");
-    const auto index = flags.count("event-index", 0);
-    if (!index) return tl::unexpected{index.error()};
-    CapturePlan plan{*duration, *interval, *profile_duration, *profile_interval, *index};
-    if (const auto chosen = choose_nodes(invocation, plan); !chosen)
-        return tl::unexpected{chosen.error()};
-    if (const auto chosen = choose_servers(invocation, plan); !chosen)
-        return tl::unexpected{chosen.error()};
+    CapturePlan plan;
+    plan.duration = or_fail(flags.duration("duration", 5min));
+    plan.interval = or_fail(flags.duration("interval", std::min<Duration>(30s, plan.duration)));
+    plan.profile_duration = or_fail(flags.duration("pprof-duration", 1s));
+    plan.profile_interval = or_fail(flags.duration("pprof-interval", 30s));
+    if (plan.interval > plan.duration || plan.interval == Duration{})
+        throw CommandError{"-interval must be above 0 and at most -duration"};
+    plan.event_index = or_fail(flags.count("event-index", 0));
+    choose_nodes(invocation, plan);
+    choose_servers(invocation, plan);
     return plan;
 }
 
@@ -290,15 +277,6 @@ private:
     std::atomic<int> unanswered_{0};
 };
 
-// The bundle is named like Nomad's, because scripts and tools look for that name.
-std::string bundle_name() {
-    const std::time_t now = std::time(nullptr);
-    std::tm utc{};
-    gmtime_r(&now, &utc);
-    char name[64];
-    return {name, std::strftime(name, sizeof name, "nomad-debug-%Y-%m-%d-%H%M%SZ", &utc)};
-}
-
 // The first SIGINT or SIGTERM ends the capture early. A second one terminates the process.
 int capture_into(DebugBundle& bundle, const Invocation& invocation, const CapturePlan& plan) {
     capture_has_ended = false;
@@ -317,9 +295,10 @@ int capture_into(DebugBundle& bundle, const Invocation& invocation, const Captur
 
 int operator_debug(const Invocation& invocation) {
     constexpr int not_written = 2;
-    const auto plan = plan_capture(invocation);
-    if (!plan) return report_error("Error preparing the capture: " + plan.error().message);
-    const std::string name = bundle_name();
+    const auto plan =
+        in_context("Error preparing the capture", [&] { return plan_capture(invocation); });
+    // The bundle is named like Nomad's, because scripts and tools look for that name.
+    const std::string name = utc_clock_text("nomad-debug-%Y-%m-%d-%H%M%SZ");
     const std::string* const output = invocation.flags.value("output");
     std::error_code ignored;  // the call below reports any failure
     if (output != nullptr) std::filesystem::create_directories(*output, ignored);
@@ -330,15 +309,15 @@ int operator_debug(const Invocation& invocation) {
     for (const auto& [header, value] : invocation.api->options().headers) secrets.push_back(value);
     DebugBundle bundle{folder, std::move(secrets)};
     const JsonValue::Object settings{{"Release", std::string{release}},
-                                     {"Servers", std::to_string(plan->servers.size())},
-                                     {"Clients", std::to_string(plan->nodes.size())},
-                                     {"Interval", drover::duration_text(plan->interval)},
-                                     {"Duration", drover::duration_text(plan->duration)}};
+                                     {"Servers", std::to_string(plan.servers.size())},
+                                     {"Clients", std::to_string(plan.nodes.size())},
+                                     {"Interval", drover::duration_text(plan.interval)},
+                                     {"Duration", drover::duration_text(plan.duration)}};
     bundle.add_json("cluster/cli-flags.json", settings);
     std::cout << "Starting debugger...\n\n";
     for (const auto& [key, value] : settings) std::cout << key << ": " << *value.text() << "\n";
     std::cout << "\nCapturing cluster data..." << std::endl;
-    if (const int count = capture_into(bundle, invocation, *plan); count > 0)
+    if (const int count = capture_into(bundle, invocation, plan); count > 0)
         std::cerr << "Warning: " << count << " requests failed; errors.log names them\n";
     auto done = bundle.finish();
     if (output == nullptr) {

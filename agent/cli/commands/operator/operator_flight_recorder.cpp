@@ -20,8 +20,7 @@ int flight_recorder_keygen(const Invocation& invocation) {
             return report_error("Error: " + file + " exists; choose another name");
     }
     for (const auto& [file, text] : files) {
-        if (const auto written = io::write_file_durably(file, text); !written)
-            return report_error("Error writing the key: " + written.error().message);
+        or_fail(io::write_file_durably(file, text), "Error writing the key");
     }
     std::cout << "Wrote " << name << ".pub for the agents' flight_recorder.public_key_file\n"
               << "Wrote " << name << ".key for `sim replay --key`; keep it off the agents\n";

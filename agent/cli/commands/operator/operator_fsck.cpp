@@ -15,7 +15,6 @@ using offline::ExaminedSnapshot;
 using schema::JsonValue;
 
 constexpr int found_code = 1;
-constexpr int unreadable_code = 2;
 
 std::string number(std::uint64_t value) { return std::to_string(value); }
 
@@ -129,23 +128,19 @@ void show(const Examination& examined) {
 }
 
 int operator_fsck(const Invocation& invocation) {
-    const auto examined = offline::examine(invocation.arguments().front());
-    if (!examined) {
-        return report_error("Error examining the data directory: " + examined.error().message,
-                            unreadable_code);
-    }
+    const auto examined = or_fail(offline::examine(invocation.arguments().front()),
+                                  "Error examining the data directory");
     if (invocation.flags.on("json")) {
-        print(examination_json(*examined));
+        print(examination_json(examined));
     } else {
-        show(*examined);
+        show(examined);
     }
-    return examined->findings.empty() ? 0 : found_code;
+    return examined.findings.empty() ? 0 : found_code;
 }
 
 int show_client_state(const Invocation& invocation) {
-    const auto state = offline::client_state(invocation.arguments().front());
-    return state ? print(*state)
-                 : report_error("Error reading the client's state: " + state.error().message);
+    const std::string& data_dir = invocation.arguments().front();
+    return print(or_fail(offline::client_state(data_dir), "Error reading the client's state"));
 }
 
 }  // namespace

@@ -14,23 +14,23 @@ int gossip_generate(const Invocation&) {
 }
 
 int gossip_list(const Invocation& invocation) {
-    const auto reply = invocation.api->get("/v1/agent/keyring/list");
-    if (!reply) return report_error("Error listing gossip keys: " + reply.error().message);
-    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
+    const Reply reply =
+        or_fail(invocation.api->get("/v1/agent/keyring/list"), "Error listing gossip keys");
+    if (const auto code = print_as_asked(invocation, reply.json)) return *code;
     const bool verbose = invocation.flags.on("verbose");
-    const std::string of_all = "/" + std::to_string(integer(reply->json, "NumNodes"));
+    const std::string of_all = "/" + std::to_string(integer(reply.json, "NumNodes"));
     std::vector<Row> rows{verbose ? Row{"Key", "Installed", "Primary"} : Row{"Key"}};
-    for (const auto& entry : object(reply->json, "Keys")) {
+    for (const auto& entry : object(reply.json, "Keys")) {
         Row& row = rows.emplace_back(Row{entry.first});
         if (!verbose) continue;
         for (const char* const counts : {"Keys", "PrimaryKeys"})
-            row.push_back(std::to_string(integer(at(reply->json, counts), entry.first)) + of_all);
+            row.push_back(std::to_string(integer(at(reply.json, counts), entry.first)) + of_all);
     }
     std::cout << "Gathering installed encryption keys...\n" << columns(rows);
-    const auto& errors = object(reply->json, "Messages");
+    const auto& errors = object(reply.json, "Messages");
     for (const auto& entry : errors) {
         std::cerr << "Error: " << entry.first
-                  << " did not answer: " << text(at(reply->json, "Messages"), entry.first) << "\n";
+                  << " did not answer: " << text(at(reply.json, "Messages"), entry.first) << "\n";
     }
     return errors.empty() ? 0 : 1;
 }

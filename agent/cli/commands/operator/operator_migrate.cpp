@@ -59,53 +59,47 @@ int print_findings(const Invocation& invocation, const migration::Findings& all,
 }
 
 int migrate_check(const Invocation& invocation) {
-    const auto all = review_before_move(invocation);
-    if (!all) return report_error("Error checking the cluster: " + all.error().message);
-    return print_findings(invocation, *all,
-                          is_blocked(*all) ? "The cluster cannot move yet."
-                                           : "The cluster can move. " + simulated_result(*all));
+    const auto all = or_fail(review_before_move(invocation), "Error checking the cluster");
+    return print_findings(invocation, all,
+                          is_blocked(all) ? "The cluster cannot move yet."
+                                          : "The cluster can move. " + simulated_result(all));
 }
 
 int review_held_cluster(const Invocation& invocation, bool releases) {
-    const auto failed = [](const Error& error) { return report_error("Error: " + error.message); };
-    const auto stored = invocation.api->get(scheduler_path);
-    if (!stored) return failed(stored.error());
-    JsonValue settings = migration::member(stored->json, "SchedulerConfig");
+    const Reply stored = or_fail(invocation.api->get(scheduler_path), "Error");
+    JsonValue settings = migration::member(stored.json, "SchedulerConfig");
     if (!migration::truth_in(settings, "Held"))
         return print_findings(invocation, {}, "The cluster is not held.");
-    const auto all = releases && invocation.flags.on("force")
-                         ? migration::Findings{}
-                         : review_before_release(*invocation.api);
-    if (!all) return failed(all.error());
-    if (is_blocked(*all))
+    const auto all =
+        or_fail(releases && invocation.flags.on("force") ? migration::Findings{}
+                                                         : review_before_release(*invocation.api),
+                "Error");
+    if (is_blocked(all))
         return print_findings(
-            invocation, *all,
+            invocation, all,
             "The cluster stays held. `operator migrate release -force` releases it anyway.");
     if (!releases)
-        return print_findings(
-            invocation, *all,
-            "The cluster is held, and can be released. " + simulated_result(*all));
+        return print_findings(invocation, all,
+                              "The cluster is held, and can be released. " + simulated_result(all));
     settings.set("Held", false);
-    const auto written = invocation.api->put(
-        scheduler_path, settings,
-        {{"cas", std::to_string(migration::number_in(settings, "ModifyIndex"))}});
-    if (!written) return failed(written.error());
-    if (!migration::truth_in(written->json, "Updated"))
+    const Reply written =
+        or_fail(invocation.api->put(
+                    scheduler_path, settings,
+                    {{"cas", std::to_string(migration::number_in(settings, "ModifyIndex"))}}),
+                "Error");
+    if (!migration::truth_in(written.json, "Updated"))
         return report_error("Error: the scheduler's configuration has just changed; try again");
-    migration::Findings effects = *all;
+    migration::Findings effects = all;
     std::erase_if(effects, [](const Finding& one) { return one.kind == Finding::Kind::moves; });
     return print_findings(invocation, effects, "The cluster is released.");
 }
 
 int migrate_undo(const Invocation& invocation) {
-    const auto config = config_of_stopped_agent(invocation);
-    const auto folder = config.and_then(
-        [&](const Config& one) { return undo_takeover(one, invocation.flags.on("force")); });
-    if (!folder) return report_error("Error: " + folder.error().message);
-    std::cout << "Nomad can start again. Drover's state is now in " << *folder << ".\n";
-    const auto is_switched = boot_with_nomad(*config);
-    if (!is_switched) return report_error("Error: " + is_switched.error().message);
-    if (*is_switched) std::cout << "The service nomad is enabled, and drover is disabled.\n";
+    const Config config = or_fail(config_of_stopped_agent(invocation), "Error");
+    const auto folder = or_fail(undo_takeover(config, invocation.flags.on("force")), "Error");
+    std::cout << "Nomad can start again. Drover's state is now in " << folder << ".\n";
+    if (or_fail(boot_with_nomad(config), "Error"))
+        std::cout << "The service nomad is enabled, and drover is disabled.\n";
     return 0;
 }
 

@@ -11,14 +11,14 @@ namespace {
 using schema::JsonValue;
 
 int raft_list_peers(const Invocation& invocation) {
-    const auto reply = invocation.api->get(
-        "/v1/operator/raft/configuration",
-        invocation.flags.on("stale") ? Parameters{{"stale", ""}} : Parameters{});
-    if (!reply)
-        return report_error("Failed to retrieve raft configuration: " + reply.error().message);
-    if (invocation.flags.on("json")) return print(reply->json);
+    const Reply reply =
+        or_fail(invocation.api->get(
+                    "/v1/operator/raft/configuration",
+                    invocation.flags.on("stale") ? Parameters{{"stale", ""}} : Parameters{}),
+                "Failed to retrieve raft configuration");
+    if (invocation.flags.on("json")) return print(reply.json);
     std::vector<Row> rows{{"Node", "ID", "Address", "State", "Voter", "RaftProtocol"}};
-    for (const auto& server : list(reply->json, "Servers")) {
+    for (const auto& server : list(reply.json, "Servers")) {
         rows.push_back({text(server, "Node"), text(server, "ID"), text(server, "Address"),
                         truth(server, "Leader") ? "leader" : "follower",
                         truth(server, "Voter") ? "true" : "false", text(server, "RaftProtocol")});
@@ -28,9 +28,9 @@ int raft_list_peers(const Invocation& invocation) {
 }
 
 int raft_state(const Invocation& invocation) {
-    const auto reply = invocation.api->get("/v1/operator/raft/state");
-    if (!reply) return report_error("Failed to retrieve raft state: " + reply.error().message);
-    const JsonValue& state = reply->json;
+    const Reply reply =
+        or_fail(invocation.api->get("/v1/operator/raft/state"), "Failed to retrieve raft state");
+    const JsonValue& state = reply.json;
     if (invocation.flags.on("json")) return print(state);
     std::cout << key_values({{"Role", text(state, "Role")},
                              {"Term", std::to_string(integer(state, "Term"))},
@@ -44,36 +44,29 @@ int raft_state(const Invocation& invocation) {
     return 0;
 }
 
+// Returns the one parameter that names a server: its id or its address.
+Parameters named_peer(const Flags& flags) {
+    Parameters peer = flags.renamed({{"peer-id", "id"}, {"peer-address", "address"}});
+    if (peer.size() != 1) throw CommandError{"Exactly one of -peer-id and -peer-address is needed"};
+    return peer;
+}
+
 int raft_remove_peer(const Invocation& invocation) {
-    const std::string* const id = invocation.flags.value("peer-id");
-    const std::string* const address = invocation.flags.value("peer-address");
-    if ((id == nullptr) == (address == nullptr)) {
-        return report_error("Exactly one of -peer-id and -peer-address is needed");
-    }
-    const auto reply = invocation.api->remove(
-        "/v1/operator/raft/peer",
-        id == nullptr ? Parameters{{"address", *address}} : Parameters{{"id", *id}});
-    if (!reply) return report_error("Failed to remove raft peer: " + reply.error().message);
-    std::cout << (id == nullptr ? "Removed peer with address \"" + *address
-                                : "Removed peer with id \"" + *id)
-              << "\"\n";
+    const Parameters peer = named_peer(invocation.flags);
+    or_fail(invocation.api->remove("/v1/operator/raft/peer", peer), "Failed to remove raft peer");
+    std::cout << "Removed peer with " + peer[0].first + " \"" + peer[0].second + "\"\n";
     return 0;
 }
 
 int raft_transfer_leadership(const Invocation& invocation) {
-    const std::string* const id = invocation.flags.value("peer-id");
-    const std::string* const address = invocation.flags.value("peer-address");
-    if ((id == nullptr) == (address == nullptr)) {
-        return report_error("Exactly one of -peer-id and -peer-address is needed");
-    }
-    const auto reply = invocation.api->put(
-        "/v1/operator/raft/transfer-leadership", JsonValue::Object{},
-        id == nullptr ? Parameters{{"address", *address}} : Parameters{{"id", *id}});
-    if (!reply) return report_error("Failed to transfer leadership: " + reply.error().message);
-    if (invocation.flags.on("json")) return print(reply->json);
-    const JsonValue& to = at(reply->json, "To");
-    std::cout << (truth(reply->json, "Noop") ? "The server is already the leader: "
-                                             : "Transferred leadership to ")
+    const Parameters peer = named_peer(invocation.flags);
+    const Reply reply = or_fail(
+        invocation.api->put("/v1/operator/raft/transfer-leadership", JsonValue::Object{}, peer),
+        "Failed to transfer leadership");
+    if (invocation.flags.on("json")) return print(reply.json);
+    const JsonValue& to = at(reply.json, "To");
+    std::cout << (truth(reply.json, "Noop") ? "The server is already the leader: "
+                                            : "Transferred leadership to ")
               << text(to, "Node") << " (" << text(to, "Address") << ")\n";
     return 0;
 }

@@ -14,17 +14,12 @@ using offline::LoggedEntry;
 using schema::JsonValue;
 
 constexpr int found_code = 1;
-constexpr int unreadable_code = 2;
 constexpr std::string_view log_exits =
     "0 the whole log is readable, 1 records are damaged or missing, 2 the log cannot be read";
 
 JsonValue entry_json(const LoggedEntry& entry) {
     return JsonValue::Object{
         {"Index", entry.index}, {"Term", entry.term}, {"Type", entry.type}, {"Entry", entry.body}};
-}
-
-int unreadable(const Error& error) {
-    return report_error("Error reading the log: " + error.message, unreadable_code);
 }
 
 int raft_logs(const Invocation& invocation) {
@@ -48,41 +43,41 @@ int raft_logs(const Invocation& invocation) {
             std::cout << "DAMAGED " << problem << "\n";
         }
     };
-    const auto extent = offline::walk_log(invocation.arguments().front(), visitor);
+    auto walked = offline::walk_log(invocation.arguments().front(), visitor);
     std::cout.flush();
-    if (!extent) return unreadable(extent.error());
-    if (extent->damages == 0) return 0;
-    return report_error(std::to_string(extent->damages) +
+    const auto extent = or_fail(std::move(walked), "Error reading the log");
+    if (extent.damages == 0) return 0;
+    return report_error(std::to_string(extent.damages) +
                             " records of the log are damaged or missing; `operator fsck` says "
                             "what to do",
                         found_code);
 }
 
 int raft_info(const Invocation& invocation) {
-    const auto extent = offline::measure_log(invocation.arguments().front());
-    if (!extent) return unreadable(extent.error());
+    const auto extent =
+        or_fail(offline::measure_log(invocation.arguments().front()), "Error reading the log");
     const auto number = [](std::uint64_t value) { return std::to_string(value); };
-    const auto& hard = extent->hard;
+    const auto& hard = extent.hard;
     if (invocation.flags.on("json")) {
-        print(JsonValue::Object{{"Path", extent->path},
-                                {"Length", extent->entries},
-                                {"FirstIndex", extent->first_index},
-                                {"LastIndex", extent->last_index},
-                                {"LastTerm", extent->last_term},
+        print(JsonValue::Object{{"Path", extent.path},
+                                {"Length", extent.entries},
+                                {"FirstIndex", extent.first_index},
+                                {"LastIndex", extent.last_index},
+                                {"LastTerm", extent.last_term},
                                 {"Term", hard ? hard->term.value() : 0},
                                 {"CommitIndex", hard ? hard->commit.value() : 0},
-                                {"Damages", extent->damages}});
+                                {"Damages", extent.damages}});
     } else {
-        std::cout << "path:         " << extent->path << "\n"
-                  << "length:       " << extent->entries << "\n"
-                  << "first index:  " << extent->first_index << "\n"
-                  << "last index:   " << extent->last_index << "\n"
-                  << "last term:    " << extent->last_term << "\n"
+        std::cout << "path:         " << extent.path << "\n"
+                  << "length:       " << extent.entries << "\n"
+                  << "first index:  " << extent.first_index << "\n"
+                  << "last index:   " << extent.last_index << "\n"
+                  << "last term:    " << extent.last_term << "\n"
                   << "term:         " << (hard ? number(hard->term.value()) : "unknown") << "\n"
                   << "commit index: " << (hard ? number(hard->commit.value()) : "unknown") << "\n";
     }
-    if (extent->damages == 0) return 0;
-    return report_error(number(extent->damages) +
+    if (extent.damages == 0) return 0;
+    return report_error(number(extent.damages) +
                             " records are damaged or missing; `operator raft logs` shows where",
                         found_code);
 }

@@ -37,14 +37,15 @@ void show(const offline::PeersRecovery& recovery) {
 
 int raft_recover(const Invocation& invocation) {
     const std::string& data_dir = invocation.arguments().front();
-    const auto recovery = invocation.flags.on("dry-run") ? offline::plan_peers_recovery(data_dir)
-                                                         : offline::recover_by_peers_file(data_dir);
-    if (!recovery) return report_error("Error recovering: " + recovery.error().message);
-    if (!*recovery) {
+    const auto recovery =
+        or_fail(invocation.flags.on("dry-run") ? offline::plan_peers_recovery(data_dir)
+                                               : offline::recover_by_peers_file(data_dir),
+                "Error recovering");
+    if (!recovery) {
         return report_error("Error recovering: there is no " + data_dir +
                             "/server/raft/peers.json; list the surviving servers in that file");
     }
-    show(**recovery);
+    show(*recovery);
     return 0;
 }
 

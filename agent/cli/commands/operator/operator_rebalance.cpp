@@ -54,13 +54,11 @@ int follow_rebalance(const Invocation& invocation) {
     std::ostream& progress = invocation.flags.on("json") ? std::cerr : std::cout;
     std::map<std::string, std::string> shown;
     for (std::uint64_t index = 0;;) {
-        const auto reply = await_moves(*invocation.api, index);
-        if (!reply)
-            return report_error("Error following the rebalance, which goes on: " +
-                                reply.error().message);
-        index = reply->index;
+        const auto reply = or_fail(await_moves(*invocation.api, index),
+                                   "Error following the rebalance, which goes on");
+        index = reply.index;
         std::map<std::string, std::size_t> counts;
-        const auto& moves = list(reply->json, "Moves");
+        const auto& moves = list(reply.json, "Moves");
         for (const JsonValue& move : moves) {
             ++counts[text(move, "Status")];
             const std::string status = move_status(move);
@@ -75,7 +73,7 @@ int follow_rebalance(const Invocation& invocation) {
         }
         if (counts["pending"] + counts["moving"] > 0) continue;
         progress << counts["complete"] << " of " << moves.size() << " moves are complete\n";
-        if (invocation.flags.on("json")) (void)print(reply->json);
+        if (invocation.flags.on("json")) (void)print(reply.json);
         return counts["complete"] == moves.size() ? 0 : 2;
     }
 }
@@ -86,28 +84,27 @@ int plan_or_apply(const Invocation& invocation) {
                           {"job", flags.value_or("job", "")}};
     if (const std::string* const most = flags.value("max-moves"))
         parameters.emplace_back("max_moves", *most);
-    const auto plan = invocation.api->get(std::string{rebalance_path} + "/plan", parameters);
-    if (!plan) return report_error("Error planning the rebalance: " + plan.error().message);
-    const bool has_moves = !list(plan->json, "Moves").empty();
+    const Reply plan =
+        or_fail(invocation.api->get(std::string{rebalance_path} + "/plan", parameters),
+                "Error planning the rebalance");
+    const bool has_moves = !list(plan.json, "Moves").empty();
     if (!flags.on("json")) {
-        std::cout << (has_moves ? move_rows(plan->json, flags.on("verbose"))
+        std::cout << (has_moves ? move_rows(plan.json, flags.on("verbose"))
                                 : "No move would help\n");
-        for (const JsonValue& note : list(plan->json, "Notes")) {
+        for (const JsonValue& note : list(plan.json, "Notes")) {
             if (note.text() != nullptr) std::cout << *note.text() << ".\n";
         }
         if (has_moves && !flags.on("apply"))
             std::cout << "\nNothing has moved. Add -apply to carry out the plan.\n";
     }
     if (has_moves && flags.on("apply")) {
-        const auto started = invocation.api->put(rebalance_path, plan->json);
-        if (!started)
-            return report_error("Error starting the rebalance: " + started.error().message);
+        or_fail(invocation.api->put(rebalance_path, plan.json), "Error starting the rebalance");
         if (!flags.on("json"))
             std::cout << "\nThe rebalance has started. -status shows it, and -cancel ends it.\n"
                       << std::flush;
         if (!flags.on("detach")) return follow_rebalance(invocation);
     }
-    return flags.on("json") ? print(plan->json) : 0;
+    return flags.on("json") ? print(plan.json) : 0;
 }
 
 int operator_rebalance(const Invocation& invocation) {
@@ -121,14 +118,13 @@ int operator_rebalance(const Invocation& invocation) {
     if (flags.on("detach") && !flags.on("apply")) return report_error("-detach needs -apply");
     if (!flags.on("status") && !flags.on("cancel")) return plan_or_apply(invocation);
     if (flags.on("cancel")) {
-        if (const auto reply = invocation.api->remove(rebalance_path); !reply)
-            return report_error("Error cancelling the rebalance: " + reply.error().message);
+        or_fail(invocation.api->remove(rebalance_path), "Error cancelling the rebalance");
     }
-    const auto reply = invocation.api->get(rebalance_path);
-    if (!reply) return report_error("Error querying the rebalance: " + reply.error().message);
-    if (flags.on("json")) return print(reply->json);
-    std::cout << (list(reply->json, "Moves").empty() ? "No rebalance has run\n"
-                                                     : move_rows(reply->json, flags.on("verbose")));
+    const Reply reply =
+        or_fail(invocation.api->get(rebalance_path), "Error querying the rebalance");
+    if (flags.on("json")) return print(reply.json);
+    std::cout << (list(reply.json, "Moves").empty() ? "No rebalance has run\n"
+                                                    : move_rows(reply.json, flags.on("verbose")));
     return 0;
 }
 

@@ -34,14 +34,14 @@ Row region_row(const JsonValue& region, bool verbose) {
 }
 
 int region_status(const Invocation& invocation) {
-    const auto reply = invocation.api->get("/v1/operator/regions");
-    if (!reply) return report_error("Error querying regions: " + reply.error().message);
+    const Reply reply =
+        or_fail(invocation.api->get("/v1/operator/regions"), "Error querying regions");
     const bool verbose = invocation.flags.on("verbose");
     std::vector<Row> rows{{"Region", "Servers", "Leader", "Authority", "Replication", "Lag"}};
     if (verbose) rows.front().emplace_back("Cluster ID");
     std::string notes;
     int code = 0;
-    for (const JsonValue& region : list(reply->json, "Regions")) {
+    for (const JsonValue& region : list(reply.json, "Regions")) {
         rows.push_back(region_row(region, verbose));
         const auto note = [&](const JsonValue& line, const char* ending) {
             if (line.text() != nullptr)
@@ -52,7 +52,7 @@ int region_status(const Invocation& invocation) {
             note(name, " is not in the authoritative region, and stays while it is in use");
         if (!list(region, "Problems").empty() || replication_word(region) == "behind") code = 2;
     }
-    if (const auto printed = print_as_asked(invocation, reply->json))
+    if (const auto printed = print_as_asked(invocation, reply.json))
         return *printed != 0 ? *printed : code;
     std::cout << columns(rows) << (notes.empty() ? "" : "\n") << notes;
     return code;

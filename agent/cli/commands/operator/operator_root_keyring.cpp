@@ -25,10 +25,9 @@ int print_root_keys(const Invocation& invocation, const JsonValue::Array& keys) 
 }
 
 int root_keyring_list(const Invocation& invocation) {
-    const auto reply = invocation.api->get(root_keys_path);
-    if (!reply) return report_error("Error listing root keys: " + reply.error().message);
-    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
-    return print_root_keys(invocation, elements(reply->json));
+    const Reply reply = or_fail(invocation.api->get(root_keys_path), "Error listing root keys");
+    if (const auto code = print_as_asked(invocation, reply.json)) return *code;
+    return print_root_keys(invocation, elements(reply.json));
 }
 
 int root_keyring_rotate(const Invocation& invocation) {
@@ -48,20 +47,20 @@ int root_keyring_rotate(const Invocation& invocation) {
             return report_error("-prepublish=\"" + *prepublish + "\": write a time like 24h");
         parameters.emplace_back("publish_time", std::to_string((io::wall_now() + *time).value()));
     }
-    const auto reply =
-        invocation.api->put("/v1/operator/keyring/rotate", JsonValue::Object{}, parameters);
-    if (!reply) return report_error("Error rotating the root key: " + reply.error().message);
-    return print_root_keys(invocation, JsonValue::Array(1, at(reply->json, "Key")));
+    const Reply reply =
+        or_fail(invocation.api->put("/v1/operator/keyring/rotate", JsonValue::Object{}, parameters),
+                "Error rotating the root key");
+    return print_root_keys(invocation, JsonValue::Array(1, at(reply.json, "Key")));
 }
 
 int root_keyring_remove(const Invocation& invocation) {
     std::string id = invocation.arguments()[0];
     // A full ID needs no lookup, so a token that may remove keys but not list them still works.
     if (constexpr std::size_t whole_id = 36; id.size() < whole_id) {
-        const auto listed = invocation.api->get(root_keys_path);
-        if (!listed) return report_error("Error listing root keys: " + listed.error().message);
+        const Reply listed =
+            or_fail(invocation.api->get(root_keys_path), "Error listing root keys");
         std::vector<std::string> found;
-        for (const JsonValue& key : elements(listed->json)) {
+        for (const JsonValue& key : elements(listed.json)) {
             if (text(key, "KeyID").starts_with(id)) found.push_back(text(key, "KeyID"));
         }
         if (found.size() != 1) {
@@ -72,9 +71,8 @@ int root_keyring_remove(const Invocation& invocation) {
     }
     Parameters parameters;
     if (invocation.flags.on("force")) parameters.emplace_back("force", "true");
-    const auto reply =
-        invocation.api->remove("/v1/operator/keyring/key/" + segment(id), parameters);
-    if (!reply) return report_error("Error removing the root key: " + reply.error().message);
+    or_fail(invocation.api->remove("/v1/operator/keyring/key/" + segment(id), parameters),
+            "Error removing the root key");
     std::cout << "Removed encryption key " << id << "\n";
     return 0;
 }

@@ -1,5 +1,4 @@
 // `operator scheduler`: what operators decide about scheduling.
-#include <charconv>
 #include <cstdlib>
 #include <iostream>
 #include <optional>
@@ -15,20 +14,6 @@ namespace {
 using schema::JsonValue;
 
 constexpr const char* path = "/v1/operator/scheduler/configuration";
-
-std::optional<bool> truth_of(const std::string& word) {
-    for (const std::string_view yes : {"1", "t", "T", "true", "TRUE", "True"}) {
-        if (word == yes) return true;
-    }
-    for (const std::string_view no : {"0", "f", "F", "false", "FALSE", "False"}) {
-        if (word == no) return false;
-    }
-    return std::nullopt;
-}
-
-std::string word_of(const JsonValue& json, std::string_view name) {
-    return truth(json, name) ? "true" : "false";
-}
 
 // Switches and the names they have in the configuration.
 struct Switch {
@@ -46,17 +31,16 @@ constexpr Switch preemptions[]{{"preempt-batch-scheduler", "BatchSchedulerEnable
 
 // What stands, with those switches changed that the command line names.
 template <std::size_t count>
-Result<JsonValue::Object> changed(const JsonValue& standing, const Switch (&list)[count],
-                                  const Flags& flags) {
+JsonValue::Object changed(const JsonValue& standing, const Switch (&list)[count],
+                          const Flags& flags) {
     JsonValue::Object members;
     for (const auto& [flag, name] : list) {
         bool value = truth(standing, name);
         if (const std::string* const word = flags.value(flag)) {
-            const auto read = truth_of(*word);
-            if (!read) {
-                return fail(Errc::invalid_argument,
-                            "-" + std::string{flag} + "=\"" + *word + "\": write true or false");
-            }
+            const auto read = parse_truth(*word);
+            if (!read)
+                throw CommandError{"-" + std::string{flag} + "=\"" + *word +
+                                   "\": write true or false"};
             value = *read;
         }
         members.emplace_back(std::string{name}, value);
@@ -64,101 +48,78 @@ Result<JsonValue::Object> changed(const JsonValue& standing, const Switch (&list
     return members;
 }
 
-bool is_index(const std::string& word) {
-    std::uint64_t index = 0;
-    const auto [end, error] = std::from_chars(word.data(), word.data() + word.size(), index);
-    return error == std::errc{} && end == word.data() + word.size();
-}
-
-Result<JsonValue> wanted(const JsonValue& standing, const Flags& flags) {
-    auto members = changed(standing, switches, flags);
-    if (!members) return tl::unexpected{members.error()};
-    auto preemption = changed(at(standing, "PreemptionConfig"), preemptions, flags);
-    if (!preemption) return tl::unexpected{preemption.error()};
+JsonValue wanted(const JsonValue& standing, const Flags& flags) {
+    JsonValue::Object members = changed(standing, switches, flags);
+    JsonValue::Object preemption = changed(at(standing, "PreemptionConfig"), preemptions, flags);
     // The field needs feature level 6, and the servers keep its value if it is left out.
-    if (flags.value("allow-overlap") != nullptr) {
-        const auto overlap = changed(standing, overlap_switch, flags);
-        if (!overlap) return tl::unexpected{overlap.error()};
-        members->push_back(overlap->front());
-    }
-    const std::string* const algorithm = flags.value("scheduler-algorithm");
-    members->emplace_back("SchedulerAlgorithm",
-                          algorithm ? *algorithm : text(standing, "SchedulerAlgorithm"));
-    members->emplace_back("PreemptionConfig", std::move(*preemption));
+    if (flags.value("allow-overlap") != nullptr)
+        members.push_back(changed(standing, overlap_switch, flags).front());
+    members.emplace_back(
+        "SchedulerAlgorithm",
+        flags.value_or("scheduler-algorithm", text(standing, "SchedulerAlgorithm")));
+    members.emplace_back("PreemptionConfig", std::move(preemption));
     const std::string* const limit = flags.value("node-limit-for-feasibility-checks");
-    if (limit != nullptr && !is_index(*limit)) {
-        return fail(Errc::invalid_argument,
-                    "-node-limit-for-feasibility-checks=\"" + *limit + "\": write a number");
-    }
-    members->emplace_back(
-        "NodeLimitForFeasibilityChecks",
-        limit ? static_cast<std::int64_t>(std::strtoull(limit->c_str(), nullptr, 10))
-              : integer(standing, "NodeLimitForFeasibilityChecks"));
-    return JsonValue{std::move(*members)};
+    if (limit != nullptr && !parse_number<std::uint64_t>(*limit))
+        throw CommandError{"-node-limit-for-feasibility-checks=\"" + *limit + "\": write a number"};
+    members.emplace_back("NodeLimitForFeasibilityChecks",
+                         limit
+                             ? static_cast<std::int64_t>(std::strtoull(limit->c_str(), nullptr, 10))
+                             : integer(standing, "NodeLimitForFeasibilityChecks"));
+    return JsonValue{std::move(members)};
 }
 
 int scheduler_get_config(const Invocation& invocation) {
-    const auto reply = invocation.api->get(path);
-    if (!reply) {
-        return report_error("Error querying scheduler configuration: " + reply.error().message);
-    }
-    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
-    const JsonValue& config = at(reply->json, "SchedulerConfig");
+    const Reply reply =
+        or_fail(invocation.api->get(path), "Error querying scheduler configuration");
+    if (const auto code = print_as_asked(invocation, reply.json)) return *code;
+    const JsonValue& config = at(reply.json, "SchedulerConfig");
     const JsonValue& preemption = at(config, "PreemptionConfig");
     std::cout << key_values(
         {{"Scheduler Algorithm", text(config, "SchedulerAlgorithm")},
-         {"Memory Oversubscription", word_of(config, "MemoryOversubscriptionEnabled")},
-         {"Reject Job Registration", word_of(config, "RejectJobRegistration")},
-         {"Pause Eval Broker", word_of(config, "PauseEvalBroker")},
-         {"Allow Overlap", word_of(config, "AllowOverlap")},
-         {"Preemption System Scheduler", word_of(preemption, "SystemSchedulerEnabled")},
-         {"Preemption Service Scheduler", word_of(preemption, "ServiceSchedulerEnabled")},
-         {"Preemption Batch Scheduler", word_of(preemption, "BatchSchedulerEnabled")},
-         {"Preemption SysBatch Scheduler", word_of(preemption, "SysBatchSchedulerEnabled")},
+         {"Memory Oversubscription", truth_text(config, "MemoryOversubscriptionEnabled")},
+         {"Reject Job Registration", truth_text(config, "RejectJobRegistration")},
+         {"Pause Eval Broker", truth_text(config, "PauseEvalBroker")},
+         {"Allow Overlap", truth_text(config, "AllowOverlap")},
+         {"Preemption System Scheduler", truth_text(preemption, "SystemSchedulerEnabled")},
+         {"Preemption Service Scheduler", truth_text(preemption, "ServiceSchedulerEnabled")},
+         {"Preemption Batch Scheduler", truth_text(preemption, "BatchSchedulerEnabled")},
+         {"Preemption SysBatch Scheduler", truth_text(preemption, "SysBatchSchedulerEnabled")},
          {"Modify Index", std::to_string(integer(config, "ModifyIndex"))}});
     return 0;
 }
 
 // Nomad and earlier releases do not refuse the field: they drop it, or store it without an effect.
-Result<void> check_overlap_level(ApiClient& api) {
+void check_overlap_level(ApiClient& api) {
     const auto status = api.get("/v1/operator/upgrade/status");
-    if (!status && status.error().code != Errc::not_found) return tl::unexpected{status.error()};
-    if (status && integer(status->json, "Level") >= state::release_0_6_level) return {};
-    return fail(Errc::unsupported,
-                "-allow-overlap needs feature level 6; upgrade the servers to Drover 0.6.0 or "
-                "later, and run `drover operator upgrade finalize`");
+    if (!status && status.error().code != Errc::not_found)
+        throw CommandError{status.error().message};
+    if (status && integer(status->json, "Level") >= state::release_0_6_level) return;
+    throw CommandError{
+        "-allow-overlap needs feature level 6; upgrade the servers to Drover 0.6.0 or "
+        "later, and run `drover operator upgrade finalize`"};
 }
 
 int scheduler_set_config(const Invocation& invocation) {
     const Flags& flags = invocation.flags;
-    const auto standing = invocation.api->get(path);
-    if (!standing) {
-        return report_error("Error querying for scheduler configuration: " +
-                            standing.error().message);
-    }
+    const Reply standing =
+        or_fail(invocation.api->get(path), "Error querying for scheduler configuration");
     if (flags.value("node-limit-for-feasibility-checks") != nullptr) {
         std::cerr << "-node-limit-for-feasibility-checks changes nothing: every node is "
                      "considered for every placement\n";
     }
-    const auto told = wanted(at(standing->json, "SchedulerConfig"), flags);
-    if (!told) return report_error(told.error().message);
-    if (flags.value("allow-overlap") != nullptr) {
-        if (const auto checked = check_overlap_level(*invocation.api); !checked)
-            return report_error(checked.error().message);
-    }
+    const JsonValue told = wanted(at(standing.json, "SchedulerConfig"), flags);
+    if (flags.value("allow-overlap") != nullptr) check_overlap_level(*invocation.api);
     // Without an index of the caller's, what was read just now must still stand.
     const std::string* const index = flags.value("check-index");
-    if (index != nullptr && !is_index(*index)) {
+    if (index != nullptr && !parse_number<std::uint64_t>(*index)) {
         return report_error("-check-index=\"" + *index + "\": write the Modify Index to replace");
     }
     const std::string expected =
         index ? *index
-              : std::to_string(integer(at(standing->json, "SchedulerConfig"), "ModifyIndex"));
-    const auto reply = invocation.api->put(path, *told, Parameters{{"cas", expected}});
-    if (!reply) {
-        return report_error("Error setting scheduler configuration: " + reply.error().message);
-    }
-    if (!truth(reply->json, "Updated")) {
+              : std::to_string(integer(at(standing.json, "SchedulerConfig"), "ModifyIndex"));
+    const Reply reply = or_fail(invocation.api->put(path, told, Parameters{{"cas", expected}}),
+                                "Error setting scheduler configuration");
+    if (!truth(reply.json, "Updated")) {
         return report_error(
             "the scheduler's configuration was changed by somebody else in the meantime; "
             "nothing was written: look at it with `operator scheduler get-config` and try again");

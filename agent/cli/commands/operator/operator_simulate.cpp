@@ -47,10 +47,9 @@ int operator_what_if(const Invocation& invocation) {
     const Flags job_flags = *Flags::parse({{"var", true, {}}, {"var-file", true, {}}}, variables);
     std::vector<schema::Job> jobs;
     for (const std::string& path : flags.values("run")) {
-        auto parsed = read_job_file(path, job_flags);
-        if (!parsed) return report_error(parsed.error().message, simulation_error);
-        for (const auto& warning : parsed->warnings) std::cerr << warning << "\n";
-        jobs.push_back(std::move(parsed->job));
+        auto parsed = or_fail(read_job_file(path, job_flags));
+        for (const auto& warning : parsed.warnings) std::cerr << warning << "\n";
+        jobs.push_back(std::move(parsed.job));
     }
     return run_what_if(invocation, std::move(options), jobs, change_flags);
 }

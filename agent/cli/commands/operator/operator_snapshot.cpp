@@ -1,6 +1,5 @@
 // `operator snapshot ...`: the state of a running cluster as a file and back, and what is in a
 // file.
-#include <ctime>
 #include <filesystem>
 #include <iostream>
 
@@ -68,42 +67,23 @@ void show(const InspectedSnapshot& seen) {
     std::cout << "\nSections\n" << columns(sections);
 }
 
-std::string default_name() {
-    const std::time_t now = std::time(nullptr);
-    std::tm utc{};
-    gmtime_r(&now, &utc);
-    char text[32];
-    std::strftime(text, sizeof text, "%Y%m%d-%H%M%S", &utc);
-    return std::string{"drover-"} + text + ".snapshot";
-}
-
 constexpr std::size_t file_bytes_max = std::size_t{2} << 30;  // what a server takes
 constexpr std::size_t large_file_bytes = std::size_t{64} << 20;
 
 int snapshot_save(const Invocation& invocation) {
-    const std::string name =
-        invocation.arguments().empty() ? default_name() : invocation.arguments().front();
-    std::string bytes;
-    const auto got = invocation.api->stream(
-        "/v1/operator/snapshot",
-        invocation.flags.on("stale") ? Parameters{{"stale", "true"}} : Parameters{},
-        [&bytes](std::string_view piece) {
-            bytes += piece;
-            return true;
-        });
-    if (!got) return report_error("Error saving snapshot: " + got.error().message);
-    if (const auto loadable = offline::check_loadable(bytes); !loadable)
-        return report_error("Error saving snapshot: " + loadable.error().message);
-    if (invocation.flags.on("redact")) {
-        auto redacted = offline::without_secrets(bytes);
-        if (!redacted) return report_error("Error saving snapshot: " + redacted.error().message);
-        bytes = std::move(*redacted);
-    }
+    const std::string name = invocation.arguments().empty()
+                                 ? utc_clock_text("drover-%Y%m%d-%H%M%S.snapshot")
+                                 : invocation.arguments().front();
+    const Parameters parameters =
+        invocation.flags.on("stale") ? Parameters{{"stale", "true"}} : Parameters{};
+    std::string bytes = or_fail(invocation.api->download("/v1/operator/snapshot", parameters),
+                                "Error saving snapshot");
+    or_fail(offline::check_loadable(bytes), "Error saving snapshot");
+    if (invocation.flags.on("redact"))
+        bytes = or_fail(offline::without_secrets(bytes), "Error saving snapshot");
     // Under another name first: a file of this name is whole and sound, or is not there.
     const std::string part = name + ".part";
-    if (auto written = io::write_file_durably(part, bytes); !written) {
-        return report_error("Error saving snapshot: " + written.error().message);
-    }
+    or_fail(io::write_file_durably(part, bytes), "Error saving snapshot");
     const auto seen = offline::inspect_snapshot(part);
     std::error_code failed;
     if (seen) std::filesystem::rename(part, name, failed);
@@ -130,59 +110,51 @@ int snapshot_restore(const Invocation& invocation) {
     if (invocation.flags.value("config") != nullptr)
         return report_error("-config is only for a snapshot of Nomad");
     // Refused here where it is damaged, so that a cluster is not asked for nothing.
-    const auto seen = offline::inspect_snapshot(name);
-    if (!seen) return report_error("Error restoring snapshot: " + seen.error().message);
-    warn_of_repairs(*seen);
-    auto bytes = io::read_file(name, 0, file_bytes_max);
-    if (!bytes) return report_error("Error restoring snapshot: " + bytes.error().message);
-    if (bytes->size() != seen->bytes) {
+    const auto seen = or_fail(offline::inspect_snapshot(name), "Error restoring snapshot");
+    warn_of_repairs(seen);
+    auto bytes = or_fail(io::read_file(name, 0, file_bytes_max), "Error restoring snapshot");
+    if (bytes.size() != seen.bytes) {
         return report_error("Error restoring snapshot: " + name + " has " +
-                            std::to_string(seen->bytes) + " bytes; at most " +
+                            std::to_string(seen.bytes) + " bytes; at most " +
                             std::to_string(file_bytes_max) + " can be sent to a running cluster");
     }
-    if (bytes->size() >= large_file_bytes) {
-        std::cerr << "Restoring " << (bytes->size() >> 20) << " MiB: this may take some minutes\n";
+    if (bytes.size() >= large_file_bytes) {
+        std::cerr << "Restoring " << (bytes.size() >> 20) << " MiB: this may take some minutes\n";
     }
-    const auto reply = invocation.api->put_file("/v1/operator/snapshot", std::move(*bytes));
-    if (!reply) return report_error("Error restoring snapshot: " + reply.error().message);
-    if (invocation.flags.on("json")) return print(reply->json);
-    std::cout << "Snapshot restored: the state of index " << seen->index << " is now that of index "
-              << integer(reply->json, "Index") << "\n";
+    const Reply reply = or_fail(invocation.api->put_file("/v1/operator/snapshot", std::move(bytes)),
+                                "Error restoring snapshot");
+    if (invocation.flags.on("json")) return print(reply.json);
+    std::cout << "Snapshot restored: the state of index " << seen.index << " is now that of index "
+              << integer(reply.json, "Index") << "\n";
     return 0;
 }
 
 int snapshot_inspect(const Invocation& invocation) {
-    const auto seen = offline::inspect_snapshot(invocation.arguments().front());
-    if (!seen) return report_error("Error reading snapshot: " + seen.error().message);
-    warn_of_repairs(*seen);
-    if (invocation.flags.on("json")) return print(inspected_json(*seen));
-    show(*seen);
+    const auto seen = or_fail(offline::inspect_snapshot(invocation.arguments().front()),
+                              "Error reading snapshot");
+    warn_of_repairs(seen);
+    if (invocation.flags.on("json")) return print(inspected_json(seen));
+    show(seen);
     return 0;
 }
 
 int snapshot_redact(const Invocation& invocation) {
     const std::string& name = invocation.arguments().front();
-    const auto failed = [](const Error& error) {
-        return report_error("Error redacting snapshot: " + error.message);
-    };
+    const std::string context = "Error redacting snapshot";
     if (is_of_nomad(name))
-        return failed({Errc::unsupported, "use `nomad operator snapshot redact` for this file"});
-    const auto seen = offline::inspect_snapshot(name);
-    if (!seen) return failed(seen.error());
-    const auto bytes = io::read_file(name, 0, static_cast<std::size_t>(seen->bytes));
-    if (!bytes) return failed(bytes.error());
-    const auto redacted = offline::without_secrets(*bytes);
-    if (!redacted) return failed(redacted.error());
-    if (const auto written = io::write_file_durably(name, *redacted); !written)
-        return failed(written.error());
+        return report_error(context + ": use `nomad operator snapshot redact` for this file");
+    const auto seen = or_fail(offline::inspect_snapshot(name), context);
+    const auto bytes =
+        or_fail(io::read_file(name, 0, static_cast<std::size_t>(seen.bytes)), context);
+    const auto redacted = or_fail(offline::without_secrets(bytes), context);
+    or_fail(io::write_file_durably(name, redacted), context);
     std::cout << "Snapshot redacted\n";
     return 0;
 }
 
 int snapshot_state(const Invocation& invocation) {
-    const auto state = offline::snapshot_state(invocation.arguments().front());
-    if (!state) return report_error("Error reading snapshot: " + state.error().message);
-    return print(*state);
+    const std::string& name = invocation.arguments().front();
+    return print(or_fail(offline::snapshot_state(name), "Error reading snapshot"));
 }
 
 }  // namespace

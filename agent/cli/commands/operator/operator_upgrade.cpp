@@ -31,9 +31,9 @@ std::string verdict(const JsonValue& status) {
 }
 
 int upgrade_status(const Invocation& invocation) {
-    const auto reply = invocation.api->get("/v1/operator/upgrade/status");
-    if (!reply) return report_error("Failed to retrieve upgrade status: " + reply.error().message);
-    const JsonValue& status = reply->json;
+    const Reply reply = or_fail(invocation.api->get("/v1/operator/upgrade/status"),
+                                "Failed to retrieve upgrade status");
+    const JsonValue& status = reply.json;
     if (invocation.flags.on("json")) return print(status);
     std::cout << key_values({{"Feature Level", std::to_string(integer(status, "Level"))},
                              {"Upgrade", verdict(status)},
@@ -57,13 +57,12 @@ int upgrade_status(const Invocation& invocation) {
 }
 
 int upgrade_finalize(const Invocation& invocation) {
-    const std::string* const level = invocation.flags.value("level");
-    const auto reply =
-        invocation.api->put("/v1/operator/upgrade/finalize", JsonValue::Object{},
-                            level == nullptr ? Parameters{} : Parameters{{"level", *level}});
-    if (!reply) return report_error("Failed to finalize the upgrade: " + reply.error().message);
-    if (invocation.flags.on("json")) return print(reply->json);
-    std::cout << "The cluster is at feature level " << integer(reply->json, "Level") << "\n";
+    const Parameters level = invocation.flags.renamed({{"level", "level"}});
+    const Reply reply =
+        or_fail(invocation.api->put("/v1/operator/upgrade/finalize", JsonValue::Object{}, level),
+                "Failed to finalize the upgrade");
+    if (invocation.flags.on("json")) return print(reply.json);
+    std::cout << "The cluster is at feature level " << integer(reply.json, "Level") << "\n";
     return 0;
 }
 

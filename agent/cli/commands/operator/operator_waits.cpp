@@ -17,7 +17,7 @@ namespace {
 
 using schema::JsonValue;
 
-std::optional<Parameters> scope_of_waits(const Invocation& invocation) {
+Parameters scope_of_waits(const Invocation& invocation) {
     const Flags& flags = invocation.flags;
     const std::string& named = invocation.api->namespace_name();
     Parameters scope{{"namespace", named.empty() ? "*" : named},
@@ -25,11 +25,8 @@ std::optional<Parameters> scope_of_waits(const Invocation& invocation) {
                      {"state", drover::joined(split_at_commas(flags.values("kind")), ",")}};
     std::string node = flags.value_or("node", "");
     // A purged node can still be waited for, so a full ID is not looked up.
-    if (!node.empty() && !Uuid::from_text(node)) {
-        const auto found = find_by_prefix(invocation, "/v1/nodes", "/v1/node/", "node", node);
-        if (!found) return std::nullopt;
-        node = text(*found, "ID");
-    }
+    if (!node.empty() && !Uuid::from_text(node))
+        node = text(node_by_prefix(invocation, node), "ID");
     scope.emplace_back("node", node);
     return scope;
 }
@@ -73,11 +70,10 @@ std::string wait_place(const JsonValue& wait, bool verbose) {
 }
 
 int operator_waits(const Invocation& invocation) {
-    const auto scope = scope_of_waits(invocation);
-    if (!scope) return 1;
-    const auto waits = fetch_waits(*invocation.api, *scope);
+    const Parameters scope = scope_of_waits(invocation);
+    const auto waits = fetch_waits(*invocation.api, scope);
     if (!waits) return report_error("Error querying waits: " + waits_error_text(waits.error()));
-    if (waits->empty()) warn_of_unknown_job(invocation, *scope);
+    if (waits->empty()) warn_of_unknown_job(invocation, scope);
     if (const auto code = print_as_asked(invocation, JsonValue{*waits})) return *code;
     if (waits->empty()) std::cout << "No waits\n";
     for (const JsonValue& wait : *waits) {

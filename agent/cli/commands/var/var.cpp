@@ -42,11 +42,6 @@ constexpr const char* variable_json_example = R"({
 }
 )";
 
-std::string flag_text(const Flags& flags, std::string_view name) {
-    const std::string* const given = flags.value(name);
-    return given == nullptr ? std::string{} : *given;
-}
-
 // Prints an error. The body of a 409 response is never printed, because it holds the stored items.
 int report_variable_error(const std::string& doing, const Error& error,
                           const std::string& check_index) {
@@ -71,12 +66,11 @@ int var_get(const Invocation& invocation) {
         return report_error("The wildcard namespace (\"*\") is not valid for this command.");
     const auto format =
         variable_format(invocation.flags, {"go-template", "hcl", "json", "none", "table"}, "table");
-    if (!format) return report_error(format.error().message);
     const auto reply = invocation.api->get(variable_target(invocation.arguments()[0]));
     if (!reply && reply.error().code == Errc::not_found) return report_error("Variable not found");
     if (!reply) return report_error("Error retrieving variable: " + reply.error().message);
     const std::string* const key = invocation.flags.value("item");
-    if (key == nullptr) return print_variable(invocation.flags, *format, reply->json);
+    if (key == nullptr) return print_variable(invocation.flags, format, reply->json);
     const JsonValue& item = at(at(reply->json, "Items"), *key);
     if (item.text() == nullptr)
         return report_error("Variable does not contain \"" + *key + "\" item");
@@ -86,66 +80,60 @@ int var_get(const Invocation& invocation) {
 
 // Reads an item's value from a file, byte for byte. A byte-order mark is removed, and UTF-16 with
 // such a mark is converted to UTF-8.
-Result<std::string> read_item_value(const std::string& path) {
-    auto bytes = read_text(path);
-    if (!bytes) return bytes;
-    if (bytes->starts_with("\xFF\xFE") || bytes->starts_with("\xFE\xFF")) {
-        auto text = hcl::utf8_text(std::move(*bytes));
-        if (!text) return fail(Errc::invalid_argument, path + ": " + text.error());
+std::string read_item_value(const std::string& path) {
+    std::string bytes = or_fail(read_text(path));
+    if (bytes.starts_with("\xFF\xFE") || bytes.starts_with("\xFE\xFF")) {
+        auto text = hcl::utf8_text(std::move(bytes));
+        if (!text) throw CommandError{path + ": " + text.error()};
         return std::move(*text);
     }
-    return std::string{hcl::without_byte_order_mark(*bytes)};
+    return std::string{hcl::without_byte_order_mark(bytes)};
 }
 
 // Errors never quote an argument, because the argument may be a secret without its key.
-Result<void> add_variable_items(std::span<const std::string> arguments, JsonValue& items) {
+void add_variable_items(std::span<const std::string> arguments, JsonValue& items) {
     for (const std::string& argument : arguments) {
         const std::size_t equals = argument.find('=');
         if (equals == std::string::npos || equals == 0)
-            return fail(Errc::invalid_argument, "an item is not written as key=value");
-        Result<std::string> value = argument.substr(equals + 1);
-        if (names_variable_file(*value)) {
-            value = read_item_value(*value == "-" ? *value : value->substr(1));
-        } else if (value->starts_with("\\@")) {
-            value->erase(0, 1);
+            throw CommandError{"an item is not written as key=value"};
+        std::string value = argument.substr(equals + 1);
+        if (names_variable_file(value)) {
+            value = read_item_value(value == "-" ? value : value.substr(1));
+        } else if (value.starts_with("\\@")) {
+            value.erase(0, 1);
         }
-        if (!value) return tl::unexpected{value.error()};
-        if (value->empty()) {
+        if (value.empty()) {
             items.remove(argument.substr(0, equals));
         } else {
-            items.set(argument.substr(0, equals), std::move(*value));
+            items.set(argument.substr(0, equals), std::move(value));
         }
     }
-    return {};
 }
 
-Result<JsonValue> variable_to_put(const Invocation& invocation) {
+JsonValue variable_to_put(const Invocation& invocation) {
     std::span<const std::string> rest = invocation.arguments();
     std::string path;
     if (!names_variable_file(rest.front())) {
         path = rest.front();
         rest = rest.subspan(1);
     }
-    Result<JsonValue> variable = JsonValue{JsonValue::Object{}};
-    variable->set("Items", JsonValue::Object{});
+    JsonValue variable = JsonValue::Object{{"Items", JsonValue::Object{}}};
     if (!rest.empty() && names_variable_file(rest.front())) {
-        variable = read_variable_file(rest.front(), flag_text(invocation.flags, "in"));
-        if (!variable) return variable;
+        variable = read_variable_file(rest.front(), invocation.flags.value_or("in", ""));
         rest = rest.subspan(1);
     }
-    if (auto added = add_variable_items(rest, *variable->find("Items")); !added)
-        return tl::unexpected{added.error()};
+    add_variable_items(rest, *variable.find("Items"));
     // The file's modify index is valid only for the path in the file, so drop it for another path.
-    if (!path.empty() && path != text(*variable, "Path")) {
-        variable->set("Path", path);
-        variable->remove("ModifyIndex");
+    if (!path.empty() && path != text(variable, "Path")) {
+        variable.set("Path", path);
+        variable.remove("ModifyIndex");
     }
     if (const auto* const given = invocation.flags.value("namespace"))
-        variable->set("Namespace", *given);
-    if (text(*variable, "Path").empty())
-        return fail(Errc::invalid_argument, "there is no path; give one before the file, or in it");
-    if (object(*variable, "Items").empty())
-        return fail(Errc::invalid_argument, "there are no items; give key=value, or a file");
+        variable.set("Namespace", *given);
+    if (text(variable, "Path").empty())
+        throw CommandError{"there is no path; give one before the file, or in it"};
+    if (object(variable, "Items").empty())
+        throw CommandError{"there are no items; give key=value, or a file"};
     return variable;
 }
 
@@ -153,29 +141,28 @@ int var_put(const Invocation& invocation) {
     const Flags& flags = invocation.flags;
     const auto format =
         variable_format(flags, {"go-template", "hcl", "json", "none", "table"}, "none");
-    if (!format) return report_error(format.error().message);
-    std::string check_index = flag_text(flags, "check-index");
+    std::string check_index = flags.value_or("check-index", "");
     if (flags.on("force") && !check_index.empty())
         return report_error("-force and -check-index exclude each other; leave one of them out");
-    const auto variable = variable_to_put(invocation);
-    if (!variable) return report_error("Error reading the variable: " + variable.error().message);
+    const JsonValue variable =
+        in_context("Error reading the variable", [&] { return variable_to_put(invocation); });
     if (!flags.on("force") && check_index.empty())
-        check_index = std::to_string(integer(*variable, "ModifyIndex"));
+        check_index = std::to_string(integer(variable, "ModifyIndex"));
     Parameters parameters;
     if (!check_index.empty()) parameters.emplace_back("cas", check_index);
-    const std::string path = text(*variable, "Path");
+    const std::string path = text(variable, "Path");
     if (flags.on("verbose")) {
-        std::cerr << "Writing " << object(*variable, "Items").size() << " items to \"" << path
+        std::cerr << "Writing " << object(variable, "Items").size() << " items to \"" << path
                   << "\"" << (check_index.empty() ? "" : " at index " + check_index) << "\n";
     }
-    const auto reply = invocation.api->put(variable_target(path), *variable, parameters);
+    const auto reply = invocation.api->put(variable_target(path), variable, parameters);
     if (!reply) return report_variable_error("writing", reply.error(), check_index);
     const std::int64_t index = integer(reply->json, "ModifyIndex");
-    if (*format == "none") {
+    if (format == "none") {
         std::cout << (index == integer(reply->json, "CreateIndex") ? "Created" : "Updated")
                   << " variable \"" << path << "\" with modify index " << index << "\n";
     }
-    return print_variable(flags, *format, reply->json);
+    return print_variable(flags, format, reply->json);
 }
 
 JsonValue with_sorted_members(const JsonValue::Array& objects) {
@@ -191,38 +178,37 @@ JsonValue with_sorted_members(const JsonValue::Array& objects) {
 int var_list(const Invocation& invocation) {
     const auto format =
         variable_format(invocation.flags, {"go-template", "json", "table", "terse"}, "table");
-    if (!format) return report_error(format.error().message);
     Parameters parameters = paging(invocation.flags);
     if (!invocation.arguments().empty())
         parameters.emplace_back("prefix", invocation.arguments()[0]);
     const bool is_paged = invocation.flags.value("per-page") != nullptr;
-    const auto reply = invocation.api->get("/v1/vars", parameters);
-    if (!reply) return report_error("Error retrieving vars: " + reply.error().message);
-    if (*format == "json") {
-        const JsonValue list = with_sorted_members(elements(reply->json));
-        const JsonValue meta = JsonValue::Object{{"KnownLeader", reply->known_leader},
-                                                 {"LastIndex", reply->index},
-                                                 {"NextToken", reply->next_token}};
+    const Reply reply =
+        or_fail(invocation.api->get("/v1/vars", parameters), "Error retrieving vars");
+    if (format == "json") {
+        const JsonValue list = with_sorted_members(elements(reply.json));
+        const JsonValue meta = JsonValue::Object{{"KnownLeader", reply.known_leader},
+                                                 {"LastIndex", reply.index},
+                                                 {"NextToken", reply.next_token}};
         return is_paged ? print(JsonValue::Object{{"Data", list}, {"QueryMeta", meta}})
                         : print(list);
     }
     std::vector<Row> rows{{"Namespace", "Path", "Last Updated"}};
-    for (const JsonValue& one : elements(reply->json)) {
+    for (const JsonValue& one : elements(reply.json)) {
         rows.push_back(
             {text(one, "Namespace"), text(one, "Path"), time_text(integer(one, "ModifyTime"))});
-        if (*format != "terse") continue;
+        if (format != "terse") continue;
         if (invocation.api->namespace_name() == "*") std::cout << rows.back()[0] << "  ";
         std::cout << rows.back()[1] << "\n";
     }
-    if (*format == "table")
+    if (format == "table")
         std::cout << (rows.size() > 1 ? columns(rows) : "No matching variables found\n");
-    if (!reply->next_token.empty()) std::cerr << "Next page token: " << reply->next_token << "\n";
-    return *format == "table" ? 0 : print_variable(invocation.flags, *format, reply->json);
+    if (!reply.next_token.empty()) std::cerr << "Next page token: " << reply.next_token << "\n";
+    return format == "table" ? 0 : print_variable(invocation.flags, format, reply.json);
 }
 
 int var_purge(const Invocation& invocation) {
     const std::string& path = invocation.arguments()[0];
-    const std::string check_index = flag_text(invocation.flags, "check-index");
+    const std::string check_index = invocation.flags.value_or("check-index", "");
     Parameters parameters;
     if (!check_index.empty()) parameters.emplace_back("cas", check_index);
     const auto reply = invocation.api->remove(variable_target(path), parameters);
@@ -233,8 +219,7 @@ int var_purge(const Invocation& invocation) {
 }
 
 int var_init(const Invocation& invocation) {
-    const std::string* const given = invocation.flags.value("out");
-    const std::string format = given == nullptr ? "hcl" : *given;
+    const std::string format = invocation.flags.value_or("out", "hcl");
     if (format != "hcl" && format != "json")
         return report_error("-out=\"" + format + "\": write hcl or json");
     const std::string name =
@@ -302,9 +287,9 @@ std::vector<Command> var_commands() {
                     "output format: table, json, terse or go-template (default: table on a "
                     "terminal, otherwise json)"},
                    variable_template_flag,
-                   {"filter", true, "list only the results that match this filter expression"},
-                   {"per-page", true, "maximum number of results per page"},
-                   {"page-token", true, "pagination token that the previous page printed"},
+                   filter_flag,
+                   per_page_flag,
+                   page_token_flag,
                    ui_flag},
          .run = var_list},
         {.names = {"var purge"},

@@ -1,7 +1,6 @@
 // `var lock`: runs a program while holding the lock of a variable.
 
 #include <atomic>
-#include <charconv>
 #include <cstring>
 #include <iostream>
 #include <span>
@@ -35,41 +34,34 @@ struct LockOptions {
     unsigned retries_max = 5;
 };
 
-Result<void> read_lock_time(const std::string& name, const std::string& given, Duration& time) {
-    if (given.empty()) return {};
+void read_lock_time(const std::string& name, const std::string& given, Duration& time) {
+    if (given.empty()) return;
     const auto parsed = parse_duration(given);
     if (!parsed || *parsed <= Duration{})
-        return fail(Errc::invalid_argument,
-                    "-" + name + "=\"" + given + "\": write a time like 15s");
+        throw CommandError{"-" + name + "=\"" + given + "\": write a time like 15s"};
     time = *parsed;
-    return {};
 }
 
-Result<LockOptions> read_lock_options(const Invocation& invocation) {
+LockOptions read_lock_options(const Invocation& invocation) {
     const std::string& first = invocation.arguments()[0];
     LockOptions options;
     options.variable = JsonValue::Object{};
     if (names_variable_file(first)) {
-        auto read = read_variable_file(first, "");
-        if (!read) return tl::unexpected{read.error()};
-        options.variable = std::move(*read);
+        options.variable = read_variable_file(first, "");
     } else {
         options.variable.set("Path", first);
     }
     options.target = variable_target(text(options.variable, "Path"));
     const auto given = [&](const char* flag, const char* in_file) {
-        const std::string* const value = invocation.flags.value(flag);
-        return value != nullptr ? *value : text(at(options.variable, "Lock"), in_file);
+        return invocation.flags.value_or(flag, text(at(options.variable, "Lock"), in_file));
     };
-    auto read = read_lock_time("ttl", given("ttl", "TTL"), options.ttl);
-    if (read) read = read_lock_time("delay", given("delay", "LockDelay"), options.delay);
-    if (read) read = read_lock_time("backoff", given("backoff", ""), options.backoff);
-    if (!read) return tl::unexpected{read.error()};
+    read_lock_time("ttl", given("ttl", "TTL"), options.ttl);
+    read_lock_time("delay", given("delay", "LockDelay"), options.delay);
+    read_lock_time("backoff", given("backoff", ""), options.backoff);
     if (const std::string* const count = invocation.flags.value("max-retry")) {
-        const char* const end = count->data() + count->size();
-        const auto [stop, error] = std::from_chars(count->data(), end, options.retries_max);
-        if (error != std::errc{} || stop != end)
-            return fail(Errc::invalid_argument, "-max-retry=\"" + *count + "\": write a count");
+        const auto retries = parse_number<unsigned>(*count);
+        if (!retries) throw CommandError{"-max-retry=\"" + *count + "\": write a count"};
+        options.retries_max = *retries;
     }
     // The CLI chooses the lock ID, so that it can safely retry a request whose response was lost.
     options.variable.set("Lock",
@@ -117,10 +109,10 @@ Result<std::optional<Instant>> acquire_lock(const Invocation& invocation,
 // The servers keep a lock for twice its TTL, and the program is terminated half a TTL earlier.
 // Renewals run on their own thread, so that a hanging renewal cannot delay the termination.
 int run_under_lock(const Invocation& invocation, const LockOptions& options, Instant acquired) {
-    const auto program =
+    const auto program = or_fail(
         ForegroundProgram::start({invocation.arguments().begin() + 1, invocation.arguments().end()},
-                                 invocation.flags.on("shell", true));
-    if (!program) return report_error("Error running the program: " + program.error().message);
+                                 invocation.flags.on("shell", true)),
+        "Error running the program");
     const Duration safe_time = options.ttl + options.ttl / 2;
     std::atomic<Instant> safe_until{acquired + safe_time};
     const std::jthread renewals{[&](const std::stop_token& stop) {
@@ -138,30 +130,29 @@ int run_under_lock(const Invocation& invocation, const LockOptions& options, Ins
     }};
     std::optional<Instant> lost;
     std::optional<int> code;
-    while (!(code = program->exit_code())) {
-        if (const int signal = signal_during_lock.exchange(0)) program->signal(signal);
+    while (!(code = program.exit_code())) {
+        if (const int signal = signal_during_lock.exchange(0)) program.signal(signal);
         if (!lost && io::now() >= safe_until.load()) {
             lost = io::now();
-            program->signal(drivers::terminate_signal);
+            program.signal(drivers::terminate_signal);
         }
-        if (lost && io::now() >= *lost + lock_kill_timeout) program->signal(drivers::kill_signal);
+        if (lost && io::now() >= *lost + lock_kill_timeout) program.signal(drivers::kill_signal);
         std::this_thread::sleep_for(lock_look_interval);
     }
     if (!lost) return *code;
-    program->kill_children();
+    program.kill_children();
     return report_error("The lock could not be renewed, so the program was ended");
 }
 
 int var_lock(const Invocation& invocation) {
-    const auto options = read_lock_options(invocation);
-    if (!options) return report_error("Error reading the lock: " + options.error().message);
+    const LockOptions options =
+        in_context("Error reading the lock", [&] { return read_lock_options(invocation); });
     on_end_signals([](int number) { signal_during_lock = number; });
-    const auto acquired = acquire_lock(invocation, *options);
-    if (!acquired) return report_error("Error acquiring the lock: " + acquired.error().message);
-    if (!*acquired) return report_error("Somebody else holds the lock; nothing was run", 0);
+    const auto acquired = or_fail(acquire_lock(invocation, options), "Error acquiring the lock");
+    if (!acquired) return report_error("Somebody else holds the lock; nothing was run", 0);
     if (invocation.flags.on("verbose")) std::cerr << "The lock is acquired\n";
-    const int code = run_under_lock(invocation, *options, **acquired);
-    const auto released = ask_about_lock(*invocation.api, *options, "lock-release");
+    const int code = run_under_lock(invocation, options, *acquired);
+    const auto released = ask_about_lock(*invocation.api, options, "lock-release");
     if (!released && !body_with_status(released.error(), 409))
         std::cerr << "Warning: the lock stays until it expires: " << released.error().message
                   << "\n";

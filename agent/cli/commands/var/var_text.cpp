@@ -9,6 +9,7 @@
 #include <map>
 #include <sstream>
 
+#include "agent/cli/command.hpp"
 #include "agent/cli/files/job_file.hpp"
 #include "agent/cli/files/json_file.hpp"
 #include "agent/cli/text/go_template.hpp"
@@ -16,6 +17,7 @@
 #include "agent/cli/text/text.hpp"
 #include "agent/config/blocks/config_block.hpp"
 #include "engine/base/quoted.hpp"
+#include "engine/base/strings.hpp"
 #include "io/os/terminal.hpp"
 
 namespace drover::agent::cli {
@@ -50,69 +52,60 @@ JsonValue variable_in_block(ConfigBlock& root) {
 }
 
 // Keeps only a diagnostic's first line. The rest quotes the source line, which may hold a secret.
-tl::unexpected<Error> without_source(const std::string& diagnostic) {
-    return fail(Errc::invalid_argument, diagnostic.substr(0, diagnostic.find('\n')));
+CommandError without_source(const std::string& diagnostic) {
+    return {diagnostic.substr(0, diagnostic.find('\n'))};
 }
 
-Result<JsonValue> variable_in_hcl(const std::string& name, const std::string& source_text) {
+JsonValue variable_in_hcl(const std::string& name, const std::string& source_text) {
     const auto file = hcl::parse(source_text, name, hcl::Dialect::config);
-    if (!file) return without_source(hcl::to_text(file.error()));
+    if (!file) throw without_source(hcl::to_text(file.error()));
     const auto values = hcl::to_value(*file);
-    if (!values) return without_source(hcl::to_text(values.error()));
+    if (!values) throw without_source(hcl::to_text(values.error()));
     try {
         const ConfigSource source{name, &*file};
         ConfigBlock root{source, {}, hcl::as_one_object(*values).value_or(hcl::Object{})};
         return variable_in_block(root);
     } catch (const ConfigError& error) {
-        return without_source(error.message);
+        throw without_source(error.message);
     }
 }
 
 // Returns the object with its keys in the case given by `known`, and without null fields. Fails on
 // an unknown or duplicate key.
-Result<JsonValue> with_known_keys(const JsonValue& given, const std::string& what,
-                                  std::initializer_list<const char*> known) {
+JsonValue with_known_keys(const JsonValue& given, const std::string& what,
+                          std::initializer_list<const char*> known) {
     if (given.object() == nullptr)
-        return fail(Errc::invalid_argument, what + " must be an object, not " + given.kind());
+        throw CommandError{what + " must be an object, not " + given.kind()};
     JsonValue json{JsonValue::Object{}};
     for (const JsonValue::Member& member : *given.object()) {
         if (member.second.is_null()) continue;
         const auto* const key = std::ranges::find_if(
             known, [&](const char* one) { return ::strcasecmp(one, member.first.c_str()) == 0; });
         const std::string opening = what + " has the key " + drover::quoted(member.first);
-        if (key == known.end()) {
-            std::string all;
-            for (const char* one : known) all.append(all.empty() ? "" : ", ").append(one);
-            return fail(Errc::invalid_argument, opening + "; its keys are " + all);
-        }
-        if (json.find(*key) != nullptr)
-            return fail(Errc::invalid_argument, opening + " twice; write it once");
+        if (key == known.end())
+            throw CommandError{opening + "; its keys are " + joined(known, ", ")};
+        if (json.find(*key) != nullptr) throw CommandError{opening + " twice; write it once"};
         json.set(*key, member.second);
     }
     return json;
 }
 
-Result<JsonValue> variable_in_json(const std::string& name, const std::string& source_text) {
-    auto given = parse_json_file(name, source_text);
-    if (!given) return given;
-    auto json = with_known_keys(*given, name + ": the variable",
-                                {"Namespace", "Path", "Items", "Lock", "CreateIndex", "ModifyIndex",
-                                 "CreateTime", "ModifyTime"});
-    if (!json) return json;
-    if (const JsonValue* const lock = json->find("Lock")) {
-        auto checked = with_known_keys(*lock, name + ": Lock", {"ID", "TTL", "LockDelay"});
-        if (!checked) return checked;
-    }
-    if (json->find("Items") == nullptr) json->set("Items", JsonValue::Object{});
-    for (const auto& [key, value] : *json->object()) {
+JsonValue variable_in_json(const std::string& name, const std::string& source_text) {
+    auto given = or_fail(parse_json_file(name, source_text));
+    JsonValue json = with_known_keys(given, name + ": the variable",
+                                     {"Namespace", "Path", "Items", "Lock", "CreateIndex",
+                                      "ModifyIndex", "CreateTime", "ModifyTime"});
+    if (const JsonValue* const lock = json.find("Lock"))
+        with_known_keys(*lock, name + ": Lock", {"ID", "TTL", "LockDelay"});
+    if (json.find("Items") == nullptr) json.set("Items", JsonValue::Object{});
+    for (const auto& [key, value] : *json.object()) {
         const bool is_text = key == "Path" || key == "Namespace";
         const char* expected = nullptr;
         if (is_text && value.text() == nullptr) expected = "a string";
         if (key == "Items" && value.object() == nullptr) expected = "an object";
         if (key == "ModifyIndex" && value.integer() == nullptr) expected = "a whole number";
         if (expected == nullptr) continue;
-        return fail(Errc::invalid_argument,
-                    name + ": " + key + " must be " + expected + ", not " + value.kind());
+        throw CommandError{name + ": " + key + " must be " + expected + ", not " + value.kind()};
     }
     return json;
 }
@@ -157,10 +150,7 @@ std::string variable_as_table(const JsonValue& json) {
     if (integer(json, "ModifyTime") != integer(json, "CreateTime"))
         head.emplace_back("Modify Time", time_text(integer(json, "ModifyTime")));
     head.emplace_back("Check Index", std::to_string(integer(json, "ModifyIndex")));
-    std::vector<std::pair<std::string, std::string>> items;
-    for (const auto& [key, value] : object(json, "Items"))
-        items.emplace_back(key, value.text() != nullptr ? *value.text() : "");
-    return key_values(head) + "\nItems\n" + key_values(items);
+    return key_values(head) + "\nItems\n" + members_text(json, "Items");
 }
 
 }  // namespace
@@ -169,31 +159,27 @@ bool names_variable_file(const std::string& argument) {
     return argument == "-" || argument.starts_with('@');
 }
 
-Result<JsonValue> read_variable_file(const std::string& argument, const std::string& format) {
+JsonValue read_variable_file(const std::string& argument, const std::string& format) {
     if (!format.empty() && format != "hcl" && format != "json")
-        return fail(Errc::invalid_argument, "-in=\"" + format + "\": write hcl or json");
+        throw CommandError{"-in=\"" + format + "\": write hcl or json"};
     const std::string name = argument == "-" ? argument : argument.substr(1);
-    const auto source = read_source(name);
-    if (!source) return tl::unexpected{source.error()};
-    if (source->find_first_not_of(" \t\r\n") == std::string::npos)
-        return fail(Errc::invalid_argument, name + ": the file is empty");
-    const bool is_json = format.empty() ? is_json_file(*source) : format == "json";
-    return is_json ? variable_in_json(name, *source) : variable_in_hcl(name, *source);
+    const std::string source = or_fail(read_source(name));
+    if (source.find_first_not_of(" \t\r\n") == std::string::npos)
+        throw CommandError{name + ": the file is empty"};
+    const bool is_json = format.empty() ? is_json_file(source) : format == "json";
+    return is_json ? variable_in_json(name, source) : variable_in_hcl(name, source);
 }
 
-Result<std::string> variable_format(const Flags& flags, const std::vector<std::string>& formats,
-                                    const std::string& on_terminal) {
+std::string variable_format(const Flags& flags, const std::vector<std::string>& formats,
+                            const std::string& on_terminal) {
     const bool has_template = flags.value("template") != nullptr;
     const std::string* const told = flags.value("out");
     if (told == nullptr && has_template) return "go-template";
     if (told == nullptr) return os::is_terminal(STDOUT_FILENO) ? on_terminal : "json";
-    if (std::ranges::count(formats, *told) == 0) {
-        std::string all;
-        for (const std::string& one : formats) all += (all.empty() ? "" : ", ") + one;
-        return fail(Errc::invalid_argument, "-out=\"" + *told + "\": write one of " + all);
-    }
+    if (std::ranges::count(formats, *told) == 0)
+        throw CommandError{"-out=\"" + *told + "\": write one of " + joined(formats, ", ")};
     if (has_template != (*told == "go-template"))
-        return fail(Errc::invalid_argument, "-out=go-template and -template must be used together");
+        throw CommandError{"-out=go-template and -template must be used together"};
     return *told;
 }
 
@@ -202,17 +188,14 @@ int print_variable(const Flags& flags, const std::string& format, const JsonValu
     if (format == "hcl") raw_output() << json_for_terminal(variable_as_hcl(json));
     if (format == "table") std::cout << variable_as_table(json);
     if (format != "go-template") return 0;
-    const auto rendered = render_template(*flags.value("template"), json);
-    if (!rendered) return report_error("-template: " + rendered.error().message);
-    raw_output() << *rendered << "\n";
+    const auto rendered = or_fail(render_template(*flags.value("template"), json), "-template");
+    raw_output() << rendered << "\n";
     return 0;
 }
 
-std::string variable_target(std::string path) {
-    path.erase(0, path.find_first_not_of(" /"));
-    path.erase(path.find_last_not_of(" /") + 1);
+std::string variable_target(const std::string& path) {
     std::string target = "/v1/var/";
-    for (const char c : path) target += c == '/' ? "/" : segment(std::string(1, c));
+    for (const char c : trimmed(path, " /")) target += c == '/' ? "/" : segment(std::string(1, c));
     return target;
 }
 

@@ -20,18 +20,13 @@ constexpr FlagSpec csi_secret_flag{"secret", true,
 
 std::string csi_path(const std::string& id) { return "/v1/volume/csi/" + segment(id); }
 
-std::string scalar_text(const JsonValue& object, const std::string& name) {
-    const JsonValue& value = at(object, name);
-    return value.text() != nullptr ? *value.text() : schema::print_json(value);
-}
-
 // The error does not repeat the value, which may be a secret.
-Result<JsonValue> flag_pairs(const Invocation& invocation, const std::string& flag) {
+JsonValue flag_pairs(const Invocation& invocation, const std::string& flag) {
     JsonValue pairs = JsonValue::Object{};
     for (const std::string& item : invocation.flags.values(flag)) {
         const std::size_t equals = item.find('=');
         if (equals == std::string::npos)
-            return fail(Errc::invalid_argument, "-" + flag + " must have the form key=value");
+            throw CommandError{"Error: -" + flag + " must have the form key=value"};
         pairs.set(item.substr(0, equals), item.substr(equals + 1));
     }
     return pairs;
@@ -51,19 +46,10 @@ Result<void> send_secrets_in_header(const Invocation& invocation) {
 
 int remove_and_say(const Invocation& invocation, const std::string& path,
                    const Parameters& parameters, const std::string& done) {
-    const auto reply = send_secrets_in_header(invocation).and_then([&] {
-        return invocation.api->remove(path, parameters);
-    });
-    if (!reply) return report_error("Error: " + reply.error().message);
+    or_fail(send_secrets_in_header(invocation), "Error");
+    or_fail(invocation.api->remove(path, parameters), "Error");
     std::cout << done << '\n';
     return 0;
-}
-
-void print_csi_allocations(const Invocation& invocation, const JsonValue& owner) {
-    const JsonValue& all = at(owner, "Allocations");
-    std::cout << "\nAllocations\n"
-              << (elements(all).empty() ? "No allocations placed\n"
-                                        : allocation_rows(all, invocation.flags.on("verbose")));
 }
 
 std::string snapshot_rows(const JsonValue& reply) {
@@ -93,12 +79,12 @@ int volume_detach(const Invocation& invocation) {
     const std::string& id = invocation.arguments()[0];
     std::string node = invocation.arguments()[1];
     if (!Uuid::from_text(node)) {
-        const auto nodes = invocation.api->get("/v1/nodes", {{"prefix", node}});
-        if (!nodes) return report_error("Error finding the node: " + nodes.error().message);
-        if (node.empty() || elements(nodes->json).size() != 1)
+        const Reply nodes =
+            or_fail(invocation.api->get("/v1/nodes", {{"prefix", node}}), "Error finding the node");
+        if (node.empty() || elements(nodes.json).size() != 1)
             return report_error("Error: " + drover::quoted(node) +
                                 " is not the start of exactly one node's ID");
-        node = text(elements(nodes->json)[0], "ID");
+        node = text(elements(nodes.json)[0], "ID");
     }
     return remove_and_say(
         invocation, csi_path(id) + "/detach", {{"node", node}},
@@ -106,20 +92,18 @@ int volume_detach(const Invocation& invocation) {
 }
 
 int csi_snapshot_create(const Invocation& invocation) {
-    const auto secrets = flag_pairs(invocation, "secret"),
-               parameters = flag_pairs(invocation, "parameter");
-    if (!secrets || !parameters)
-        return report_error("Error: " + (secrets ? parameters : secrets).error().message);
     const auto& words = invocation.arguments();
-    const JsonValue snapshot = JsonValue::Object{{"SourceVolumeID", words[0]},
-                                                 {"Name", words.size() > 1 ? words[1] : ""},
-                                                 {"Secrets", *secrets},
-                                                 {"Parameters", *parameters}};
-    const auto reply = invocation.api->put(
-        "/v1/volumes/snapshot", JsonValue::Object{{"Snapshots", JsonValue::Array(1, snapshot)}});
-    if (!reply) return report_error("Error creating the snapshot: " + reply.error().message);
-    if (invocation.flags.on("json")) return print(at(reply->json, "Snapshots"));
-    std::cout << snapshot_rows(reply->json);
+    const JsonValue snapshot =
+        JsonValue::Object{{"SourceVolumeID", words[0]},
+                          {"Name", words.size() > 1 ? words[1] : ""},
+                          {"Secrets", flag_pairs(invocation, "secret")},
+                          {"Parameters", flag_pairs(invocation, "parameter")}};
+    const Reply reply = or_fail(
+        invocation.api->put("/v1/volumes/snapshot",
+                            JsonValue::Object{{"Snapshots", JsonValue::Array(1, snapshot)}}),
+        "Error creating the snapshot");
+    if (invocation.flags.on("json")) return print(at(reply.json, "Snapshots"));
+    std::cout << snapshot_rows(reply.json);
     return 0;
 }
 
@@ -138,16 +122,15 @@ int csi_snapshot_list(const Invocation& invocation) {
         plugin = text(elements(plugins->json)[0], "ID");
     if (plugins && plugin.empty())
         return report_error("Error: name a plugin with -plugin; `drover plugin status` lists them");
-    const auto reply = send_secrets_in_header(invocation).and_then([&] {
-        return invocation.api->get("/v1/volumes/snapshot",
-                                   {{"plugin_id", plugin},
-                                    {"per_page", flags.value_or("per-page", "30")},
-                                    {"next_token", flags.value_or("page-token", "")}});
-    });
-    if (!reply) return report_error("Error listing snapshots: " + reply.error().message);
-    flags.on("json") ? void(print(at(reply->json, "Snapshots")))
-                     : void(std::cout << snapshot_rows(reply->json));
-    if (const std::string next = text(reply->json, "NextToken"); !next.empty())
+    const Parameters parameters{{"plugin_id", plugin},
+                                {"per_page", flags.value_or("per-page", "30")},
+                                {"next_token", flags.value_or("page-token", "")}};
+    or_fail(send_secrets_in_header(invocation), "Error listing snapshots");
+    const Reply reply =
+        or_fail(invocation.api->get("/v1/volumes/snapshot", parameters), "Error listing snapshots");
+    flags.on("json") ? void(print(at(reply.json, "Snapshots")))
+                     : void(std::cout << snapshot_rows(reply.json));
+    if (const std::string next = text(reply.json, "NextToken"); !next.empty())
         std::cerr << "There are more snapshots. Add -page-token " << on_one_line(next) << '\n';
     return 0;
 }
@@ -165,15 +148,13 @@ int put_csi_volume(const Invocation& invocation, const schema::CsiVolume& volume
     json.set("ID", id);
     if (!invocation.flags.on("json") && !invocation.flags.on("detach"))
         std::cout << "==> Waiting for the volume's plugin\n" << std::flush;
-    const auto reply =
-        invocation.api->put(csi_path(id) + (creates ? "/create" : ""),
-                            JsonValue::Object{{"Volumes", JsonValue::Array(1, json)}});
-    if (!reply)
-        return report_error(std::string{creates ? "Error creating" : "Error registering"} +
-                            " the volume: " + reply.error().message);
-    if (const std::string warning = text(reply->json, "Warnings"); !warning.empty())
+    const Reply reply =
+        or_fail(invocation.api->put(csi_path(id) + (creates ? "/create" : ""),
+                                    JsonValue::Object{{"Volumes", JsonValue::Array(1, json)}}),
+                std::string{creates ? "Error creating" : "Error registering"} + " the volume");
+    if (const std::string warning = text(reply.json, "Warnings"); !warning.empty())
         std::cerr << "Warning: " << on_one_line(warning) << '\n';
-    for (const JsonValue& one : list(reply->json, "Volumes")) {
+    for (const JsonValue& one : list(reply.json, "Volumes")) {
         if (invocation.flags.on("json")) return print(one);
         const char* const done = creates ? "Created" : "Registered";
         std::cout << (integer(one, "CreateIndex") == integer(one, "ModifyIndex") ? done : "Updated")
@@ -192,10 +173,10 @@ int delete_csi_volume(const Invocation& invocation) {
 }
 
 int show_csi_volume(const Invocation& invocation, const JsonValue& stub) {
-    const auto reply =
-        invocation.api->get(csi_path(text(stub, "ID")), {{"namespace", text(stub, "Namespace")}});
-    if (!reply) return report_error("Error querying the volume: " + reply.error().message);
-    const JsonValue& volume = reply->json;
+    const Reply reply = or_fail(
+        invocation.api->get(csi_path(text(stub, "ID")), {{"namespace", text(stub, "Namespace")}}),
+        "Error querying the volume");
+    const JsonValue& volume = reply.json;
     if (const auto code = print_as_asked(invocation, volume)) return *code;
     const auto of = std::bind_front(scalar_text, std::cref(volume));
     std::cout << key_values({{"ID", of("ID")},
@@ -230,14 +211,15 @@ int show_csi_volume(const Invocation& invocation, const JsonValue& stub) {
     std::cout << "\nCapabilities\n"
               << columns(modes) << "\nClaims\n"
               << (claims.size() == 1 ? "No claims\n" : columns(claims));
-    print_csi_allocations(invocation, volume);
+    std::cout << "\nAllocations\n"
+              << allocation_rows(at(volume, "Allocations"), invocation.flags.on("verbose"));
     return 0;
 }
 
 int show_csi_plugin(const Invocation& invocation, const JsonValue& stub) {
-    const auto reply = invocation.api->get("/v1/plugin/csi/" + segment(text(stub, "ID")));
-    if (!reply) return report_error("Error querying the plugin: " + reply.error().message);
-    const JsonValue& plugin = reply->json;
+    const Reply reply = or_fail(invocation.api->get("/v1/plugin/csi/" + segment(text(stub, "ID"))),
+                                "Error querying the plugin");
+    const JsonValue& plugin = reply.json;
     if (const auto code = print_as_asked(invocation, plugin)) return *code;
     const auto of = std::bind_front(scalar_text, std::cref(plugin));
     std::cout << key_values({{"ID", of("ID")},
@@ -250,13 +232,13 @@ int show_csi_plugin(const Invocation& invocation, const JsonValue& stub) {
     if (invocation.flags.on("short")) return 0;
     std::vector<Row> rows{{"Node", "Role", "Health"}};
     for (const auto& [member, role] : {std::pair{"Controllers", "controller"}, {"Nodes", "node"}}) {
-        if (at(plugin, member).object() == nullptr) continue;
-        for (const auto& [node, info] : *at(plugin, member).object())
+        for (const auto& [node, info] : object(plugin, member))
             rows.push_back({short_id(node, invocation.flags.on("verbose")), role,
                             text(info, "HealthDescription")});
     }
     if (rows.size() > 1) std::cout << "\nInstances\n" << columns(rows);
-    print_csi_allocations(invocation, plugin);
+    std::cout << "\nAllocations\n"
+              << allocation_rows(at(plugin, "Allocations"), invocation.flags.on("verbose"));
     return 0;
 }
 

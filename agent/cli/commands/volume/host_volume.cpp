@@ -74,11 +74,10 @@ constexpr const char* example_csi_json = R"({
 }
 )";
 
-bool has_valid_type(const Invocation& invocation) {
+void check_volume_type(const Invocation& invocation) {
     const std::string type = invocation.flags.value_or("type", "host");
-    if (type == "host" || type == "csi") return true;
-    report_error("-type=" + drover::quoted(type) + ": write csi or host");
-    return false;
+    if (type != "host" && type != "csi")
+        throw CommandError{"-type=" + drover::quoted(type) + ": write csi or host"};
 }
 
 struct VolumeTarget {
@@ -127,28 +126,26 @@ std::string host_volume_text(const JsonValue& volume) {
 }
 
 int put_volume(const Invocation& invocation, const std::string& verb, const std::string& done) {
-    const auto file = read_volume_file(invocation.arguments()[0]);
-    if (!file) return report_error("Error reading the volume: " + file.error().message);
-    const auto* const volume = std::get_if<schema::HostVolume>(&*file);
+    const auto file =
+        or_fail(read_volume_file(invocation.arguments()[0]), "Error reading the volume");
+    const auto* const volume = std::get_if<schema::HostVolume>(&file);
     if (volume == nullptr)
-        return put_csi_volume(invocation, std::get<schema::CsiVolume>(*file), verb == "create");
+        return put_csi_volume(invocation, std::get<schema::CsiVolume>(file), verb == "create");
     JsonValue json = schema::to_json_value(*volume);
     if (const std::string* const id = invocation.flags.value("id")) {
         Parameters where{{"type", "host"}};
         if (!volume->namespace_().empty()) where.emplace_back("namespace", volume->namespace_());
-        const auto target = find_in_list(*invocation.api, "/v1/volumes", where, *id);
-        if (!target) return report_error("Error finding the volume: " + target.error().message);
-        json.set("ID", target->id);
+        const auto target = or_fail(find_in_list(*invocation.api, "/v1/volumes", where, *id),
+                                    "Error finding the volume");
+        json.set("ID", target.id);
     }
-    JsonValue body = JsonValue::Object{};
-    body.set("Volume", json);
+    const JsonValue body = JsonValue::Object{{"Volume", json}};
     const bool is_brief = invocation.flags.on("detach");
     if (!is_brief && !invocation.flags.on("json"))
         std::cout << "==> Waiting for the volume's node\n" << std::flush;
-    const auto reply = invocation.api->put("/v1/volume/host/" + verb, body);
-    if (!reply)
-        return report_error("Error: cannot " + verb + " the volume: " + reply.error().message);
-    const JsonValue& result = at(reply->json, "Volume");
+    const Reply reply = or_fail(invocation.api->put("/v1/volume/host/" + verb, body),
+                                "Error: cannot " + verb + " the volume");
+    const JsonValue& result = at(reply.json, "Volume");
     if (invocation.flags.on("json")) return print(result);
     std::cout << "==> " << (text(json, "ID").empty() ? done : "Updated") << " host volume "
               << text(result, "Name") << " with ID " << text(result, "ID") << '\n';
@@ -157,7 +154,7 @@ int put_volume(const Invocation& invocation, const std::string& verb, const std:
 }
 
 int volume_delete(const Invocation& invocation) {
-    if (!has_valid_type(invocation)) return 1;
+    check_volume_type(invocation);
     const std::string& word = invocation.arguments()[0];
     const std::string type = invocation.flags.value_or("type", "");
     if (type == "csi") return delete_csi_volume(invocation);
@@ -178,29 +175,28 @@ int volume_delete(const Invocation& invocation) {
         return report_error("-secret is only for CSI volumes");
     if (!target) return report_error("Error finding the volume: " + target.error().message);
     if (invocation.flags.on("force")) target->parameters.emplace_back("force", "true");
-    const auto reply = invocation.api->remove("/v1/volume/host/" + target->id, target->parameters);
-    if (!reply) return report_error("Error deleting the volume: " + reply.error().message);
+    or_fail(invocation.api->remove("/v1/volume/host/" + target->id, target->parameters),
+            "Error deleting the volume");
     std::cout << "Deleted volume " << target->id << '\n';
     return 0;
 }
 
 int volume_claim_delete(const Invocation& invocation) {
     const auto target =
-        find_in_list(*invocation.api, "/v1/volumes/claims", {}, invocation.arguments()[0]);
-    if (!target) return report_error("Error finding the claim: " + target.error().message);
+        or_fail(find_in_list(*invocation.api, "/v1/volumes/claims", {}, invocation.arguments()[0]),
+                "Error finding the claim");
     if (!invocation.flags.on("y") && !confirms(invocation,
                                                "The next allocation may get another volume, "
                                                "without this one's data. Delete the claim?"))
         return report_error("The claim is kept");
-    const auto reply =
-        invocation.api->remove("/v1/volumes/claim/" + target->id, target->parameters);
-    if (!reply) return report_error("Error deleting the claim: " + reply.error().message);
-    std::cout << "Deleted claim " << target->id << '\n';
+    or_fail(invocation.api->remove("/v1/volumes/claim/" + target.id, target.parameters),
+            "Error deleting the claim");
+    std::cout << "Deleted claim " << target.id << '\n';
     return 0;
 }
 
 int volume_init(const Invocation& invocation) {
-    if (!has_valid_type(invocation)) return 1;
+    check_volume_type(invocation);
     const bool is_json = invocation.flags.on("json");
     std::string name = is_json ? "volume.json" : "volume.hcl";
     if (!invocation.arguments().empty()) name = invocation.arguments()[0];
@@ -212,20 +208,18 @@ int volume_init(const Invocation& invocation) {
 }  // namespace
 
 int show_host_volume(const Invocation& invocation, const JsonValue& stub) {
-    const auto reply = invocation.api->get("/v1/volume/host/" + segment(text(stub, "ID")),
-                                           {{"namespace", text(stub, "Namespace")}});
-    if (!reply) return report_error("Error querying the volume: " + reply.error().message);
-    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
-    std::cout << host_volume_text(reply->json);
+    const Reply reply = or_fail(invocation.api->get("/v1/volume/host/" + segment(text(stub, "ID")),
+                                                    {{"namespace", text(stub, "Namespace")}}),
+                                "Error querying the volume");
+    if (const auto code = print_as_asked(invocation, reply.json)) return *code;
+    std::cout << host_volume_text(reply.json);
     if (invocation.flags.on("short")) return 0;
     std::vector<Row> modes{{"Access Mode", "Attachment Mode"}};
-    for (const JsonValue& one : list(reply->json, "RequestedCapabilities"))
+    for (const JsonValue& one : list(reply.json, "RequestedCapabilities"))
         modes.push_back({text(one, "AccessMode"), text(one, "AttachmentMode")});
-    const JsonValue& users = at(reply->json, "Allocations");
     std::cout << "\nCapabilities\n"
               << columns(modes) << "\nAllocations\n"
-              << (users.is_null() ? "No allocations placed\n"
-                                  : allocation_rows(users, invocation.flags.on("verbose")));
+              << allocation_rows(at(reply.json, "Allocations"), invocation.flags.on("verbose"));
     return 0;
 }
 

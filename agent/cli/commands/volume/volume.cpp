@@ -18,16 +18,13 @@ struct Listing {
 
 // Fetches the rows whose IDs start with the argument.
 Result<JsonValue> ask_listing(const Invocation& invocation, const Listing& listing) {
-    Parameters parameters;
+    Parameters parameters = invocation.flags.renamed({{"node-pool", "node_pool"},
+                                                      {"job", "job_id"},
+                                                      {"group", "task_group"},
+                                                      {"volume-name", "volume_name"}});
     if (!listing.type.empty()) parameters.emplace_back("type", listing.type);
     if (!invocation.arguments().empty())
         parameters.emplace_back("prefix", invocation.arguments()[0]);
-    for (const auto& [flag, parameter] :
-         {std::pair{"node-pool", "node_pool"}, std::pair{"job", "job_id"},
-          std::pair{"group", "task_group"}, std::pair{"volume-name", "volume_name"}}) {
-        if (const auto* given = invocation.flags.value(flag))
-            parameters.emplace_back(parameter, *given);
-    }
     if (const auto* given = invocation.flags.value("node")) {
         const auto nodes = invocation.api->get("/v1/nodes", {{"prefix", *given}});
         const bool is_prefix = nodes && elements(nodes->json).size() == 1;
@@ -52,8 +49,7 @@ std::string listing_text(const Listing& listing, const JsonValue& found, bool ve
     for (const JsonValue& one : elements(found)) {
         Row& row = rows.emplace_back();
         for (const std::string& field : listing.fields) {
-            const JsonValue& value = at(one, field);
-            row.push_back(value.text() != nullptr ? *value.text() : schema::print_json(value));
+            row.push_back(scalar_text(one, field));
             if (Uuid::from_text(row.back())) row.back() = short_id(row.back(), verbose);
         }
     }
@@ -68,11 +64,10 @@ int show_listings(const Invocation& invocation, const std::string& what,
     for (const Listing& listing : listings) {
         types += (types.empty() ? "" : " or ") + listing.type;
         if (!type.empty() && type != listing.type) continue;
-        const auto found = ask_listing(invocation, listing);
-        if (!found) return report_error("Error listing " + what + ": " + found.error().message);
-        all.insert(all.end(), elements(*found).begin(), elements(*found).end());
+        const auto found = or_fail(ask_listing(invocation, listing), "Error listing " + what);
+        all.insert(all.end(), elements(found).begin(), elements(found).end());
         shown += (shown.empty() ? "" : "\n") +
-                 listing_text(listing, *found, invocation.flags.on("verbose"));
+                 listing_text(listing, found, invocation.flags.on("verbose"));
     }
     if (shown.empty()) return report_error("-type=\"" + type + "\": write " + types);
     if (all.empty() && !invocation.arguments().empty()) {
