@@ -9,13 +9,6 @@
 
 namespace drover::agent::go_template {
 
-std::string_view without_front(std::string_view text) {
-    return text.substr(std::min(text.find_first_not_of(spaces), text.size()));
-}
-std::string_view without_back(std::string_view text) {
-    return text.substr(0, text.find_last_not_of(spaces) + 1);
-}
-
 std::size_t end_of_quoted(std::string_view text, std::size_t at) {
     const char quote = text[at];
     for (++at; at < text.size(); ++at) {
@@ -39,12 +32,12 @@ public:
         for (bool trims = false;;) {
             const std::size_t open = rest.find(left_);
             std::string_view plain = rest.substr(0, open);
-            if (trims) plain = without_front(plain);
+            if (trims) plain = trimmed_left(plain);
             const std::size_t at =
                 static_cast<std::size_t>(rest.data() - whole_.data()) + std::min(open, rest.size());
-            rest.remove_prefix(std::min(rest.size(), at_end_of(open, rest)));
+            rest.remove_prefix(open == std::string_view::npos ? rest.size() : open + left_.size());
             if (rest.size() > 1 && rest[0] == '-' && is_space(rest[1])) {
-                plain = without_back(plain);
+                plain = trimmed_right(plain);
                 rest.remove_prefix(1);
             }
             spend_memory(2 * sizeof(Piece));
@@ -55,13 +48,9 @@ public:
     }
 
 private:
-    [[nodiscard]] std::size_t at_end_of(std::size_t open, std::string_view rest) const {
-        return open == std::string_view::npos ? rest.size() : open + left_.size();
-    }
-
     // Consumes one action from `rest`. Returns true if the action ends with the trim marker "-".
     bool action(std::string_view& rest, std::size_t at) {
-        const bool comment = without_front(rest).starts_with("/*");
+        const bool comment = trimmed_left(rest).starts_with("/*");
         const std::size_t close = comment ? end_of_comment(rest) : end_of_action(rest);
         std::string_view inner = rest.substr(0, close);
         rest.remove_prefix(close + right_.size());
@@ -69,7 +58,7 @@ private:
             inner.size() > 1 && inner.back() == '-' && is_space(inner[inner.size() - 2]);
         if (trims) inner.remove_suffix(1);
         const std::size_t end = static_cast<std::size_t>(rest.data() - whole_.data());
-        if (!comment) pieces_.push_back({without_back(without_front(inner)), true, place(at, end)});
+        if (!comment) pieces_.push_back({trimmed(inner), true, place(at, end)});
         return trims;
     }
 
@@ -78,7 +67,7 @@ private:
         const std::size_t end =
             closed == std::string_view::npos ? closed : text.find(right_, closed + 2);
         if (end == std::string_view::npos) refuse("a comment is not closed by */" + right());
-        const std::string_view between = without_front(text.substr(closed + 2, end - closed - 2));
+        const std::string_view between = trimmed_left(text.substr(closed + 2, end - closed - 2));
         if (!between.empty() && between != "-")
             refuse("a comment must be alone in its action: " +
                    std::string{cut_text(text.substr(0, end), 100)});

@@ -5,6 +5,8 @@
 #include <string_view>
 #include <vector>
 
+#include "engine/base/strings.hpp"
+
 namespace drover::agent::go_template {
 
 struct Piece {
@@ -19,9 +21,8 @@ struct Piece {
 // Returns the index after the closing quote of the string or character literal that starts at `at`.
 [[nodiscard]] std::size_t end_of_quoted(std::string_view text, std::size_t at);
 
-constexpr std::string_view spaces = " \t\r\n";
-[[nodiscard]] inline bool is_space(char c) { return spaces.find(c) != std::string_view::npos; }
-[[nodiscard]] std::string_view without_front(std::string_view text);
-[[nodiscard]] std::string_view without_back(std::string_view text);
+[[nodiscard]] inline bool is_space(char c) {
+    return ascii_blanks.find(c) != std::string_view::npos;
+}
 
 }  // namespace drover::agent::go_template

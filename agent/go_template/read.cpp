@@ -34,17 +34,17 @@ public:
         : place_{&piece.place}, left_{piece.text}, functions_{&functions}, whole_{&whole} {}
 
     [[nodiscard]] bool done() {
-        left_ = without_front(left_);
+        left_ = trimmed_left(left_);
         return left_.empty();
     }
     bool take(std::string_view token) {
-        left_ = without_front(left_);
+        left_ = trimmed_left(left_);
         if (!left_.starts_with(token)) return false;
         left_.remove_prefix(token.size());
         return true;
     }
     bool take_word(std::string_view word) {
-        left_ = without_front(left_);
+        left_ = trimmed_left(left_);
         if (!left_.starts_with(word)) return false;
         if (left_.size() > word.size() && is_name(left_[word.size()])) return false;
         left_.remove_prefix(word.size());

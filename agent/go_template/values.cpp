@@ -127,10 +127,8 @@ JsonValue& member_slot(JsonValue& map, std::string_view name, bool* is_new) {
     return members.emplace(at, std::string{name}, JsonValue{})->second;
 }
 
-std::size_t find_text(std::string_view text, std::string_view part, std::size_t from) {
-    if (part.empty()) return from;
-    const std::size_t found = os::find_bytes(text.substr(from), part);
-    return found == std::string_view::npos ? found : from + found;
+std::size_t find_text(std::string_view text, std::string_view part) {
+    return part.empty() ? 0 : os::find_bytes(text, part);
 }
 
 bool equal(const JsonValue& a, const JsonValue& b) {

@@ -27,8 +27,7 @@ namespace drover::agent::go_template {
 [[nodiscard]] schema::JsonValue& member_slot(schema::JsonValue& map, std::string_view name,
                                              bool* is_new = nullptr);
 // Works like std::string::find, but takes linear time for every input.
-[[nodiscard]] std::size_t find_text(std::string_view text, std::string_view part,
-                                    std::size_t from = 0);
+[[nodiscard]] std::size_t find_text(std::string_view text, std::string_view part);
 
 // Formats a value like Go, as in [a b] or map[k:v]. `name` is the field that holds the value.
 [[nodiscard]] std::string shown(const schema::JsonValue& value, const Style& style = {},

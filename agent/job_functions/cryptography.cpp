@@ -12,22 +12,15 @@
 #include <memory>
 
 #include "io/os/process.hpp"
+#include "io/tls/openssl.hpp"
 
 namespace drover::agent {
 namespace {
 
 constexpr std::size_t password_bytes_max = 72;  // bcrypt ignores further bytes
 
-template <auto Free>
-struct Freed {
-    template <class One>
-    void operator()(One* one) const {
-        Free(one);
-    }
-};
-using Bio = std::unique_ptr<BIO, Freed<BIO_free_all>>;
-using Key = std::unique_ptr<EVP_PKEY, Freed<EVP_PKEY_free>>;
-using Context = std::unique_ptr<EVP_PKEY_CTX, Freed<EVP_PKEY_CTX_free>>;
+using io::openssl::KeyPtr;
+using Context = std::unique_ptr<EVP_PKEY_CTX, io::openssl::Free<EVP_PKEY_CTX_free>>;
 
 // A passphrase callback that only records the call. OpenSSL's default would prompt on the terminal.
 int no_passphrase(char*, int, int, void* was_called) {
@@ -35,11 +28,11 @@ int no_passphrase(char*, int, int, void* was_called) {
     return 0;
 }
 
-tl::expected<Key, std::string> read_key(const std::string& text) {
+tl::expected<KeyPtr, std::string> read_key(const std::string& text) {
     if (text.size() > INT_MAX) return tl::unexpected{std::string{"the private key is too long"}};
-    const Bio bytes{BIO_new_mem_buf(text.data(), static_cast<int>(text.size()))};
+    const io::openssl::BioPtr bytes{BIO_new_mem_buf(text.data(), static_cast<int>(text.size()))};
     bool is_protected = false;
-    Key key{PEM_read_bio_PrivateKey(bytes.get(), nullptr, no_passphrase, &is_protected)};
+    KeyPtr key{PEM_read_bio_PrivateKey(bytes.get(), nullptr, no_passphrase, &is_protected)};
     ERR_clear_error();
     if (key && EVP_PKEY_get_base_id(key.get()) == EVP_PKEY_RSA) return key;
     const bool is_of_ssh = text.find("BEGIN OPENSSH PRIVATE KEY") != std::string::npos;

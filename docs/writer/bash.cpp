@@ -22,11 +22,7 @@ void add(std::vector<std::string>& words, const std::string& word) {
 void add_command(std::map<std::string, Choices>& choices, const std::string& name,
                  const std::vector<std::string>& options) {
     std::string before;
-    std::string_view rest = name;
-    while (!rest.empty()) {
-        const auto space = rest.find(' ');
-        const std::string word{rest.substr(0, space)};
-        rest = space == std::string_view::npos ? std::string_view{} : rest.substr(space + 1);
+    for (const std::string& word : split<std::string>(name, ' ')) {
         add(choices[before].words, word);
         before += (before.empty() ? "" : " ") + word;
     }
@@ -35,12 +31,8 @@ void add_command(std::map<std::string, Choices>& choices, const std::string& nam
 
 // Adds each name of the option. An option such as "-v,--verbose" has two names.
 void add_names(std::vector<std::string>& words, const Option& option) {
-    std::string_view names = option.name;
-    while (!names.empty()) {
-        const auto comma = names.find(',');
-        words.push_back(std::string{names.substr(0, comma)} + (option.value[0] == '=' ? "=" : ""));
-        names = comma == std::string_view::npos ? std::string_view{} : names.substr(comma + 1);
-    }
+    for (const std::string& name : split<std::string>(option.name, ','))
+        words.push_back(name + (option.value[0] == '=' ? "=" : ""));
 }
 
 std::map<std::string, Choices> choices_of(const Program& program) {

@@ -5,6 +5,7 @@
 #include "agent/cli/text/prose.hpp"
 #include "docs/writer/formats.hpp"
 #include "docs/writer/text.hpp"
+#include "engine/base/strings.hpp"
 
 namespace drover::manual {
 namespace {
@@ -44,7 +45,7 @@ std::string prose(const std::string& text) {
 std::string line(const std::string& text) {
     std::string out;
     bool is_name = false;
-    for (const std::string& piece : pieces_of(text)) {
+    for (const std::string& piece : split<std::string>(text, '`')) {
         out += is_name ? bold(piece) : prose(piece);
         is_name = !is_name;
     }
@@ -59,8 +60,7 @@ std::string text_of(const std::string& text) {
             out += line(one.text);
             continue;
         }
-        std::string lines = one.text;
-        out += ".RS 4\n.nf\n" + literal(std::move(lines)) + "\n.fi\n.RE\n";
+        out += ".RS 4\n.nf\n" + literal(one.text) + "\n.fi\n.RE\n";
     }
     return out;
 }

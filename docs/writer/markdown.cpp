@@ -5,6 +5,7 @@
 #include "agent/cli/text/prose.hpp"
 #include "docs/writer/formats.hpp"
 #include "docs/writer/text.hpp"
+#include "engine/base/strings.hpp"
 
 namespace drover::manual {
 namespace {
@@ -20,7 +21,7 @@ std::string code(const std::string& text) { return "`" + text + "`"; }
 std::string line(const std::string& text) {
     std::string out;
     bool is_name = false;
-    for (const std::string& piece : pieces_of(text)) {
+    for (const std::string& piece : split<std::string>(text, '`')) {
         if (is_name) {
             out += code(piece);
         } else {

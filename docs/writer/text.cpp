@@ -2,18 +2,6 @@
 
 namespace drover::manual {
 
-std::vector<std::string> pieces_of(std::string_view text) {
-    std::vector<std::string> pieces{{}};
-    for (const char c : text) {
-        if (c == '`') {
-            pieces.emplace_back();
-        } else {
-            pieces.back() += c;
-        }
-    }
-    return pieces;
-}
-
 std::string replaced(std::string text, std::string_view what, std::string_view by) {
     for (auto at = text.find(what); at != std::string::npos; at = text.find(what, at + by.size()))
         text.replace(at, what.size(), by);

@@ -9,9 +9,6 @@
 
 namespace drover::manual {
 
-// Splits text at backticks. Parts with an even index are plain text, and the others are code.
-[[nodiscard]] std::vector<std::string> pieces_of(std::string_view text);
-
 [[nodiscard]] std::string replaced(std::string text, std::string_view what, std::string_view by);
 
 // Returns the sentence that lists the Nomad options that a command accepts and ignores.

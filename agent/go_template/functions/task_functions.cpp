@@ -9,6 +9,7 @@
 #include "agent/go_template/fields.hpp"
 #include "agent/go_template/functions/groups.hpp"
 #include "agent/go_template/values.hpp"
+#include "engine/base/strings.hpp"
 
 namespace drover::agent::go_template {
 namespace {
@@ -42,11 +43,7 @@ constexpr std::array absent{
 
 void refuse_absent(Functions& all) {
     for (const auto& [reason, names] : absent) {
-        for (std::string_view rest = names; !rest.empty();) {
-            const std::size_t end = std::min(rest.find(' '), rest.size());
-            all[std::string{rest.substr(0, end)}].refusal = reason;
-            rest.remove_prefix(std::min(end + 1, rest.size()));
-        }
+        for (const std::string& name : split<std::string>(names, ' ')) all[name].refusal = reason;
     }
 }
 
