@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "engine/base/strings.hpp"
 #include "tests/docs/answer.hpp"
 
 namespace drover::docs {
@@ -72,9 +73,7 @@ TEST(Output, comparison_ignores_only_times_ids_and_wildcards) {
         {"one\n...\ntwo", "one\nbetween\ntwo", true},
     };
     for (const auto& row : rows) {
-        std::istringstream lines{row.shown};
-        std::vector<std::string> shown;
-        for (std::string line; std::getline(lines, line);) shown.push_back(line);
+        const auto shown = split<std::string>(row.shown, '\n');
         EXPECT_EQ(missing_line(shown, row.printed).empty(), row.fits)
             << row.shown << " | " << row.printed;
     }

@@ -9,8 +9,6 @@
 namespace drover::agent {
 namespace {
 
-using schema::JsonValue;
-
 const char* const job = R"({"Job":{"ID":"files","Type":"batch","TaskGroups":[{"Name":"g",
 "Tasks":[{"Name":"web","Driver":"mock_driver","Config":{"run_for":"1h"}}]}]}})";
 
@@ -18,13 +16,7 @@ class AllocFilesOverHttp : public testing::Test {
 protected:
     static void SetUpTestSuite() {
         agent_ = new DevAgent;
-        ASSERT_TRUE(agent_->await_node());
-        ASSERT_EQ(agent_->send("PUT", "/v1/jobs", job).status, 200U);
-        ASSERT_TRUE(agent_->await("/v1/allocations", [](const JsonValue& list) {
-            if (list.array()->empty()) return false;
-            id_ = text_at(list.array()->front(), "ID");
-            return text_at(list.array()->front(), "ClientStatus") == "running";
-        }));
+        id_ = agent_->run_job(job);
         const auto self = agent_->get("/v1/agent/self");
         directory_ = text_at(*self.find("config"), "DataDir") + "/alloc/" + id_;
         std::ofstream{directory_ / "alloc/data/page.html"} << "<script>alert(1)</script>";

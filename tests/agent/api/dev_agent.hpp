@@ -72,6 +72,18 @@ public:
                    text_at(nodes.array()->front(), "Status") == "ready";
         });
     }
+    // Registers the agent's only job. Returns the ID of its allocation once that is running.
+    std::string run_job(const std::string& job) {
+        EXPECT_TRUE(await_node());
+        EXPECT_EQ(send("PUT", "/v1/jobs", job).status, 200U);
+        std::string id;
+        EXPECT_TRUE(await("/v1/allocations", [&](const schema::JsonValue& list) {
+            if (list.array()->empty()) return false;
+            id = text_at(list.array()->front(), "ID");
+            return text_at(list.array()->front(), "ClientStatus") == "running";
+        }));
+        return id;
+    }
     [[nodiscard]] std::string address() const { return agent_->http_address(); }
     [[nodiscard]] const Config& config() const { return agent_->config(); }
 

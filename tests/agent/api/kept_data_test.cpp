@@ -8,25 +8,13 @@
 namespace drover::agent {
 namespace {
 
-using schema::JsonValue;
-
 const char* const job = R"({"Job":{"ID":"store","Type":"batch","TaskGroups":[{"Name":"g",
 "Tasks":[{"Name":"db","Driver":"mock_driver","Config":{"run_for":"1h"}}]}]}})";
 
 class AllocationData : public testing::Test {
 protected:
-    AllocationData() {
-        EXPECT_TRUE(agent_.await_node());
-        EXPECT_EQ(agent_.send("PUT", "/v1/jobs", job).status, 200U);
-        EXPECT_TRUE(agent_.await("/v1/allocations", [this](const JsonValue& list) {
-            if (list.array()->empty()) return false;
-            id_ = text_at(list.array()->front(), "ID");
-            return text_at(list.array()->front(), "ClientStatus") == "running";
-        }));
-    }
-
     DevAgent agent_;
-    std::string id_;
+    const std::string id_ = agent_.run_job(job);
 };
 
 TEST_F(AllocationData, is_served_as_a_tar_archive) {

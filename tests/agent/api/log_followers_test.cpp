@@ -53,19 +53,12 @@ std::size_t threads() {
 
 TEST(LogFollowers, cost_no_thread_and_miss_nothing) {
     DevAgent agent;
-    ASSERT_TRUE(agent.await_node());
     const std::string job =
         R"({"Job":{"ID":"talk","Name":"talk","Type":"batch","Datacenters":["dc1"],)"
         R"("TaskGroups":[{"Name":"g","Tasks":[{"Name":"t","Driver":"mock_driver","Config":{)"
         R"("run_for":"1h","stdout_string":"hello\n","stdout_repeat":100,)"
         R"("stdout_repeat_duration":"100ms"}}]}]}})";
-    ASSERT_EQ(agent.send("PUT", "/v1/jobs", job).status, 200U);
-    std::string allocation;
-    ASSERT_TRUE(agent.await("/v1/job/talk/allocations", [&](const schema::JsonValue& list) {
-        if (list.array() == nullptr || list.array()->empty()) return false;
-        allocation = text_at(list.array()->front(), "ID");
-        return text_at(list.array()->front(), "ClientStatus") == "running";
-    }));
+    const std::string allocation = agent.run_job(job);
     const std::size_t before = threads();
     std::vector<std::unique_ptr<Follower>> followers;
     for (int i = 0; i < 300; ++i) {

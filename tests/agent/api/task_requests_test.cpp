@@ -14,13 +14,7 @@ const char* const job = R"({"Job":{"ID":"wishes","Type":"batch","TaskGroups":[{"
 class TaskRequests : public testing::Test {
 protected:
     void SetUp() override {
-        ASSERT_TRUE(agent_.await_node());
-        ASSERT_EQ(agent_.send("PUT", "/v1/jobs", job).status, 200U);
-        ASSERT_TRUE(agent_.await("/v1/allocations", [this](const JsonValue& list) {
-            if (list.array()->empty()) return false;
-            id_ = text_at(list.array()->front(), "ID");
-            return text_at(list.array()->front(), "ClientStatus") == "running";
-        }));
+        id_ = agent_.run_job(job);
         ASSERT_TRUE(has_seen("web", "Started", 0) && has_seen("log", "Started", 0));
     }
 

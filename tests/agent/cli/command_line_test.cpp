@@ -10,23 +10,11 @@
 #include "agent/cli/first_steps.hpp"
 #include "agent/cli/text/text.hpp"
 #include "tests/agent/api/dev_agent.hpp"
+#include "tests/agent/cli/typed_command.hpp"
 #include "tests/io/temporary_directory.hpp"
 
 namespace drover::agent::cli {
 namespace {
-
-struct Outcome {
-    int code;
-    std::string out, error;
-};
-
-Outcome type(const std::vector<std::string>& arguments) {
-    testing::internal::CaptureStdout();
-    testing::internal::CaptureStderr();
-    const int code = run_command_line(arguments);
-    std::string out = testing::internal::GetCapturedStdout();
-    return {code, std::move(out), testing::internal::GetCapturedStderr()};
-}
 
 TEST(CommandLine, a_misspelt_name_gets_one_line_with_what_was_meant) {
     struct Case {

@@ -3,8 +3,8 @@
 
 #include <fstream>
 
-#include "agent/cli/command.hpp"
 #include "tests/agent/api/dev_agent.hpp"
+#include "tests/agent/cli/typed_command.hpp"
 #include "tests/io/temporary_directory.hpp"
 
 namespace drover::agent::cli {
@@ -18,13 +18,8 @@ TEST(JobWarnings, a_member_that_nobody_knows_is_named_by_every_command) {
     DevAgent agent;
     ASSERT_TRUE(agent.await_node());
     const std::string address = "-address=http://" + agent.address();
-    const auto shown_by = [&](const std::vector<std::string>& arguments) {
-        testing::internal::CaptureStdout();
-        run_command_line(arguments);
-        return testing::internal::GetCapturedStdout();
-    };
     for (const std::string command : {"validate", "plan", "run"}) {
-        const std::string shown = shown_by({"job", command, address, file});
+        const std::string shown = type({"job", command, address, file}).out;
         EXPECT_NE(shown.find("Colour"), std::string::npos) << command << ": " << shown;
     }
 }

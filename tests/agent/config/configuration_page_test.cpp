@@ -14,6 +14,7 @@
 #include "agent/cli/commands/tables.hpp"
 #include "agent/config/keys.hpp"
 #include "engine/base/duration.hpp"
+#include "engine/base/strings.hpp"
 
 namespace drover::agent {
 namespace {
@@ -31,27 +32,16 @@ struct Page {
 };
 
 std::vector<std::string> quoted_words(std::string_view text) {
+    const auto parts = split(text, '`');
     std::vector<std::string> words;
-    for (auto begin = text.find('`'); begin != text.npos; begin = text.find('`', begin)) {
-        const auto end = text.find('`', begin + 1);
-        if (end == text.npos) break;
-        words.emplace_back(text.substr(begin + 1, end - begin - 1));
-        begin = end + 1;
-    }
+    for (std::size_t i = 1; i + 1 < parts.size(); i += 2) words.emplace_back(parts[i]);
     return words;
 }
 
 std::vector<std::string> cells_of(std::string_view row) {
+    const auto parts = split(row, '|');
     std::vector<std::string> cells;
-    for (auto begin = row.find('|'); begin != row.npos;) {
-        const auto end = row.find('|', begin + 1);
-        if (end == row.npos) break;
-        auto cell = row.substr(begin + 1, end - begin - 1);
-        while (cell.starts_with(' ')) cell.remove_prefix(1);
-        while (cell.ends_with(' ')) cell.remove_suffix(1);
-        cells.emplace_back(cell);
-        begin = end;
-    }
+    for (std::size_t i = 1; i + 1 < parts.size(); ++i) cells.emplace_back(trimmed(parts[i], " "));
     return cells;
 }
 

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/base/strings.hpp"
 #include "io/net/socket_address.hpp"
 #include "io/os/files/posix.hpp"
 
@@ -50,9 +51,7 @@ struct DnsAnswer {
     [[nodiscard]] std::string text() const {
         Lines sorted = answers;
         std::ranges::sort(sorted);
-        std::string all;
-        for (const std::string& one : sorted) all += (all.empty() ? "" : ", ") + one;
-        return all.empty() ? code : all;
+        return sorted.empty() ? code : joined(sorted, ", ");
     }
 
     std::size_t size;

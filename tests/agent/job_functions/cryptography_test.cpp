@@ -12,6 +12,7 @@
 #include "engine/base/base64.hpp"
 #include "engine/hcl/functions/text.hpp"
 #include "engine/hcl/hcl.hpp"
+#include "io/tls/openssl.hpp"
 
 namespace drover::agent {
 namespace {
@@ -24,30 +25,21 @@ std::string evaluated(const std::string& expression) {
 }
 
 struct TestKey {
-    TestKey() : key{EVP_RSA_gen(2048)} {}
-    ~TestKey() { EVP_PKEY_free(key); }
-    TestKey(const TestKey&) = delete;
-    TestKey& operator=(const TestKey&) = delete;
-
     // Returns the private key as PEM, in OpenSSL's traditional format or in PKCS #8.
     [[nodiscard]] std::string pem(bool as_of_old, const char* passphrase = nullptr) const {
-        BIO* const out = BIO_new(BIO_s_mem());
+        const io::openssl::BioPtr out{BIO_new(BIO_s_mem())};
         const auto* const cipher = passphrase == nullptr ? nullptr : EVP_aes_128_cbc();
         if (as_of_old) {
-            PEM_write_bio_PrivateKey_traditional(out, key, cipher, nullptr, 0, nullptr,
+            PEM_write_bio_PrivateKey_traditional(out.get(), key.get(), cipher, nullptr, 0, nullptr,
                                                  const_cast<char*>(passphrase));
         } else {
-            PEM_write_bio_PrivateKey(out, key, cipher, nullptr, 0, nullptr,
+            PEM_write_bio_PrivateKey(out.get(), key.get(), cipher, nullptr, 0, nullptr,
                                      const_cast<char*>(passphrase));
         }
-        char* data = nullptr;
-        const long size = BIO_get_mem_data(out, &data);
-        std::string text(data, static_cast<std::size_t>(size));
-        BIO_free(out);
-        return text;
+        return io::openssl::text_in(out.get());
     }
     [[nodiscard]] std::string encrypted(const std::string& text) const {
-        EVP_PKEY_CTX* const context = EVP_PKEY_CTX_new(key, nullptr);
+        EVP_PKEY_CTX* const context = EVP_PKEY_CTX_new(key.get(), nullptr);
         EVP_PKEY_encrypt_init(context);
         EVP_PKEY_CTX_set_rsa_padding(context, RSA_PKCS1_PADDING);
         std::string out(256, '\0');
@@ -58,7 +50,7 @@ struct TestKey {
         return out.substr(0, size);
     }
 
-    EVP_PKEY* key;
+    io::openssl::KeyPtr key{EVP_RSA_gen(2048)};
 };
 
 std::string decrypted(const std::string& encrypted, const std::string& pem) {

@@ -15,6 +15,7 @@
 
 #include "agent/streams/archive_pack.hpp"
 #include "agent/streams/archive_unpack.hpp"
+#include "tests/io/temporary_directory.hpp"
 
 namespace drover::agent::moving {
 namespace {
@@ -24,14 +25,11 @@ namespace fs = std::filesystem;
 class MigrationArchive : public testing::Test {
 protected:
     void SetUp() override {
-        std::string pattern = fs::temp_directory_path() / ("drover-moving-" + std::string(6, 'X'));
-        root = ::mkdtemp(pattern.data());
         for (const char* folder :
              {"from/alloc/data", "from/alloc/logs", "from/web/local", "from/web/secrets", "to"}) {
             fs::create_directories(root / folder);
         }
     }
-    void TearDown() override { fs::remove_all(root); }
 
     void write(const std::string& name, const std::string& text) const {
         std::ofstream{root / name} << text;
@@ -60,7 +58,8 @@ protected:
         });
     }
 
-    fs::path root;
+    const io::TemporaryDirectory directory;
+    const fs::path root = directory.path();
     std::size_t sent{}, most{};
 };
 

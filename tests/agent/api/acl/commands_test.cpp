@@ -3,30 +3,23 @@
 #include <iostream>
 #include <sstream>
 
-#include "agent/cli/command.hpp"
 #include "tests/agent/api/acl/acl_agent.hpp"
+#include "tests/agent/cli/typed_command.hpp"
 #include "tests/io/temporary_directory.hpp"
 
 namespace drover::agent {
 namespace {
 
-struct Typed {
-    int code;
-    std::string out, error;
-};
+using cli::Outcome;
 
-Typed type_command(const AclAgent& agent, std::vector<std::string> words) {
+Outcome type_command(const AclAgent& agent, std::vector<std::string> words) {
     words.push_back("-address=" + agent.address());
     if (!words[words.size() - 2].starts_with("-token="))
         words.push_back("-token=" + agent.management());
-    testing::internal::CaptureStdout();
-    testing::internal::CaptureStderr();
-    const int code = cli::run_command_line(words);
-    std::string out = testing::internal::GetCapturedStdout();
-    return {code, std::move(out), testing::internal::GetCapturedStderr()};
+    return cli::type(words);
 }
 
-Typed type_acl(const AclAgent& agent, std::vector<std::string> words) {
+Outcome type_acl(const AclAgent& agent, std::vector<std::string> words) {
     words.insert(words.begin(), "acl");
     return type_command(agent, std::move(words));
 }
@@ -60,12 +53,12 @@ private:
 TEST_F(AclCommands, bootstrap_takes_its_secret_from_a_file_and_never_repeats_a_wrong_one) {
     AclAgent agent;
     for (const char* wrong : {"", "hunter2\n"}) {
-        const Typed refused = type_acl(agent, {"bootstrap", file(wrong)});
+        const Outcome refused = type_acl(agent, {"bootstrap", file(wrong)});
         EXPECT_EQ(refused.code, 1);
         EXPECT_TRUE(holds(refused.error, "must hold one UUID"));
         EXPECT_FALSE(holds(refused.error, "hunter2"));
     }
-    const Typed made =
+    const Outcome made =
         type_acl(agent, {"bootstrap", file("\xEF\xBB\xBF" + chosen_secret + "\r\n")});
     EXPECT_EQ(made.code, 0) << made.error;
     EXPECT_TRUE(holds(made.out, "\nSecret ID    = " + chosen_secret +
@@ -73,7 +66,7 @@ TEST_F(AclCommands, bootstrap_takes_its_secret_from_a_file_and_never_repeats_a_w
                                     "Global       = true\n"));
     EXPECT_TRUE(holds(made.out, " +0000 UTC\nExpiry Time  = <none>\n"));
     EXPECT_TRUE(made.out.ends_with("Policies     = n/a\nRoles        = n/a\n")) << made.out;
-    const Typed again = type_acl(agent, {"bootstrap"});
+    const Outcome again = type_acl(agent, {"bootstrap"});
     EXPECT_EQ(again.code, 1);
     EXPECT_TRUE(holds(again.error, "ACL bootstrap already done (reset index: "));
     EXPECT_TRUE(holds(again.error, "server/acl-bootstrap-reset"));
@@ -83,7 +76,7 @@ TEST_F(AclCommands, bootstrap_reads_standard_input_and_a_wrong_template_loses_no
     AclAgent agent;
     std::istringstream input{chosen_secret + "\n"};
     auto* const before = std::cin.rdbuf(input.rdbuf());
-    const Typed made = type_acl(agent, {"bootstrap", "-t={{ .SecretID", "-"});
+    const Outcome made = type_acl(agent, {"bootstrap", "-t={{ .SecretID", "-"});
     std::cin.rdbuf(before);
     EXPECT_EQ(made.code, 1);
     EXPECT_EQ(value_in(made.out, "Secret ID"), chosen_secret) << made.error;
@@ -92,7 +85,7 @@ TEST_F(AclCommands, bootstrap_reads_standard_input_and_a_wrong_template_loses_no
 TEST_F(AclCommands, bootstrap_names_the_step_that_must_come_first) {
     {
         AclAgent agent{[](Config& config) { config.server.supported_feature_level = 2; }};
-        const Typed refused = type_acl(agent, {"bootstrap"});
+        const Outcome refused = type_acl(agent, {"bootstrap"});
         EXPECT_EQ(refused.code, 1);
         EXPECT_TRUE(holds(refused.error, "operator upgrade finalize"));
     }
@@ -109,7 +102,7 @@ TEST_F(AclCommands, a_policy_file_may_have_crlf_a_bom_or_utf16) {
     std::string wide = "\xFF\xFE";
     for (const char c : windows) wide.append(1, c).append(1, '\0');
     for (const std::string& bytes : {plain, windows, "\xEF\xBB\xBF" + windows, wide}) {
-        const Typed applied = type_acl(agent, {"policy", "apply", "nodes", file(bytes)});
+        const Outcome applied = type_acl(agent, {"policy", "apply", "nodes", file(bytes)});
         EXPECT_EQ(applied.out, "Successfully wrote \"nodes\" ACL policy!\n") << applied.error;
         EXPECT_EQ(agent.must("GET", "/v1/acl/policy/nodes").text("Rules"), plain);
     }
@@ -118,12 +111,12 @@ TEST_F(AclCommands, a_policy_file_may_have_crlf_a_bom_or_utf16) {
 TEST_F(AclCommands, all_policy_errors_are_reported_with_line_numbers) {
     AclAgent agent;
     agent.bootstrap();
-    const Typed refused = type_acl(agent, {"policy", "apply", "bad",
-                                           file("namespace \"default\" {\n"
-                                                "  capabilities = [\"read-jobs\"]\n"
-                                                "}\n"
-                                                "nod { policy = \"read\" }\n"
-                                                "agent { policy = \"all\" }\n")});
+    const Outcome refused = type_acl(agent, {"policy", "apply", "bad",
+                                             file("namespace \"default\" {\n"
+                                                  "  capabilities = [\"read-jobs\"]\n"
+                                                  "}\n"
+                                                  "nod { policy = \"read\" }\n"
+                                                  "agent { policy = \"all\" }\n")});
     EXPECT_EQ(refused.code, 1);
     for (const char* part : {"policy:2", "did you mean \"read-job\"", "policy:4",
                              "did you mean \"node\"", "policy:5", "\"all\" is not known"})
@@ -168,7 +161,7 @@ TEST_F(AclCommands, a_token_is_created_used_changed_and_revoked) {
     agent.put_policy("reader");
     EXPECT_TRUE(holds(type_acl(agent, {"token", "create", "-policy=reader", "-ttl=1 day"}).error,
                       "-ttl=\"1 day\" is not a duration"));
-    const Typed made = type_acl(
+    const Outcome made = type_acl(
         agent, {"token", "create", "-name=ada", "-policy=reader", "-policy=raeder", "-ttl=1h"});
     ASSERT_EQ(made.code, 0) << made.error;
     EXPECT_TRUE(holds(made.error, "there is no policy \"raeder\""));
@@ -182,7 +175,7 @@ TEST_F(AclCommands, a_token_is_created_used_changed_and_revoked) {
     EXPECT_TRUE(holds(type_acl(agent, {"token", "list"}).out,
                       "\nada              client      false   " + accessor + "  false\n"));
 
-    const Typed changed = type_acl(agent, {"token", "update", "-policy=reader", accessor});
+    const Outcome changed = type_acl(agent, {"token", "update", "-policy=reader", accessor});
     EXPECT_EQ(value_in(changed.out, "Policies"), "[reader]") << changed.error;
     EXPECT_EQ(value_in(changed.out, "Name"), "ada");
     EXPECT_EQ(value_in(changed.out, "Expiry Time"), value_in(made.out, "Expiry Time"));
@@ -200,7 +193,7 @@ TEST_F(AclCommands, a_token_is_created_used_changed_and_revoked) {
 TEST_F(AclCommands, auth_methods_and_binding_rules_are_shown_with_nomads_labels) {
     AclAgent agent;
     agent.bootstrap();
-    const Typed method =
+    const Outcome method =
         type_acl(agent, {"auth-method", "create", "-name=idp", "-type=OIDC",
                          "-token-locality=local", "-max-token-ttl=1h",
                          R"(-config={"OIDCDiscoveryURL": "https://idp.invalid", "OIDCClientID": "c",
@@ -210,7 +203,7 @@ TEST_F(AclCommands, auth_methods_and_binding_rules_are_shown_with_nomads_labels)
     EXPECT_EQ(value_in(method.out, "OIDC Client Assertion KeySource"), "nomad");
     EXPECT_EQ(value_in(method.out, "OIDC Client Assertion Algorithm"), "RS256");
     EXPECT_TRUE(holds(method.error, "OIDCClientSecret has no effect"));
-    const Typed rule = type_acl(
+    const Outcome rule = type_acl(
         agent, {"binding-rule", "create", "-auth-method=idp", "-bind-type=role", "-bind-name=a"});
     EXPECT_TRUE(value_in(rule.out, "Create Time").ends_with(" +0000 UTC")) << rule.out;
 }
@@ -276,7 +269,7 @@ TEST_F(AclCommands, role_update_merges_policies_unless_no_merge_is_set) {
     agent.put_policy("a");
     agent.put_policy("b");
     EXPECT_EQ(type_acl(agent, {"role", "create", "-name=staff"}).code, 1);
-    const Typed made =
+    const Outcome made =
         type_acl(agent, {"role", "create", "-name=staff", "-description=all of us", "-policy=b"});
     ASSERT_EQ(made.code, 0) << made.error;
     const std::string id = value_in(made.out, "ID");
@@ -289,7 +282,7 @@ TEST_F(AclCommands, role_update_merges_policies_unless_no_merge_is_set) {
     EXPECT_EQ(type_acl(agent, {"role", "update", id}).code, 1);
     EXPECT_EQ(type_acl(agent, {"role", "update", "-policy=a", "-policy=b", id}).code, 0);
     EXPECT_TRUE(holds(type_acl(agent, {"role", "list"}).out, id + "  staff  all of us    a,b\n"));
-    const Typed whole =
+    const Outcome whole =
         type_acl(agent, {"role", "update", "-no-merge", "-name=crew", "-policy=a", id});
     EXPECT_TRUE(holds(whole.out, "= crew\nDescription  = <none>\nPolicies     = a\n"));
 

@@ -10,6 +10,7 @@
 
 #include "agent/client/artifacts/getter/proxy.hpp"
 #include "agent/client/artifacts/getter/steps.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/jobspec/jobspec.hpp"
 #include "tests/agent/client/artifacts/file_server.hpp"
 #include "tests/io/temporary_directory.hpp"
@@ -109,9 +110,7 @@ protected:
             if (one.is_regular_file())
                 files.insert(one.path().native().substr(4) + "=" + text_of(one.path()));
         }
-        std::string text;
-        for (const std::string& one : files) text += (text.empty() ? "" : " ") + one;
-        return text;
+        return joined(files, " ");
     }
 
     FileServer server_;

@@ -8,6 +8,7 @@
 #include <fstream>
 
 #include "agent/client/artifacts/getter/steps.hpp"
+#include "tests/io/temporary_directory.hpp"
 
 namespace drover::agent::fetch {
 namespace {
@@ -24,13 +25,9 @@ struct Entry {
 class Unpack : public testing::Test {
 protected:
     Unpack() {
-        std::string pattern =
-            (fs::temp_directory_path() / ("drover-unpack-" + std::string(6, 'X'))).string();
-        root_ = ::mkdtemp(pattern.data());
         request_.unpacked_bytes_max = 1000;
         request_.unpacked_files_max = 5;
     }
-    ~Unpack() override { fs::remove_all(root_); }
 
     // Unpacks an archive of these entries, and returns the error, or an empty string on success.
     std::string problem(const std::vector<Entry>& entries) {
@@ -66,7 +63,8 @@ protected:
         return {};
     }
 
-    fs::path root_;
+    const io::TemporaryDirectory folder_;
+    const fs::path root_ = folder_.path();
     FetchRequest request_;
 };
 

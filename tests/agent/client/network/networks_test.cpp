@@ -71,15 +71,20 @@ int port_socket(int port, bool listens) {
     return -1;
 }
 
-// Starts a server in the allocation's namespace, which sends `word` to its first client.
-std::thread greeter(const std::string& space, const std::string& word) {
-    int listening = -1;
+// Calls `work` on a thread in the named network namespace.
+void inside(const std::string& name, const std::function<void()>& work) {
     std::thread{[&] {
-        const int entered = ::open(space.c_str(), O_RDONLY | O_CLOEXEC);
-        ASSERT_EQ(::setns(entered, CLONE_NEWNET), 0);
-        ::close(entered);
-        listening = port_socket(inner_port, true);
+        const int space = ::open(("/run/netns/" + name).c_str(), O_RDONLY | O_CLOEXEC);
+        ASSERT_EQ(::setns(space, CLONE_NEWNET), 0);
+        ::close(space);
+        work();
     }}.join();
+}
+
+// Starts a server in the allocation's namespace, which sends `word` to its first client.
+std::thread greeter(const std::string& allocation, const std::string& word) {
+    int listening = -1;
+    inside(allocation, [&] { listening = port_socket(inner_port, true); });
     return std::thread{[listening, word] {
         const int caller = ::accept(listening, nullptr, nullptr);
         EXPECT_EQ(::write(caller, word.data(), word.size()), static_cast<ssize_t>(word.size()));
@@ -104,7 +109,7 @@ TEST_F(NetworksOnMachine, a_bridge_gives_an_address_and_ports_of_the_host) {
         EXPECT_EQ(context.hostname, "shop");
         EXPECT_EQ(printed("tail -1 " + context.hosts_file), "172.26.64.2 shop\n");
         EXPECT_EQ(printed("grep nameserver " + context.resolv_conf), "nameserver 192.0.2.53\n");
-        std::thread server = greeter(context.namespace_path, "hello");
+        std::thread server = greeter(first, "hello");
         const int caller = port_socket(host_port, false);
         ASSERT_GE(caller, 0) << "the port is closed";
         std::string word(5, ' ');
@@ -115,16 +120,6 @@ TEST_F(NetworksOnMachine, a_bridge_gives_an_address_and_ports_of_the_host) {
         EXPECT_TRUE(networks.end(first));
         expect_nothing_left();
     });
-}
-
-// Calls `work` on a thread in the named network namespace.
-void inside(const std::string& name, const std::function<void()>& work) {
-    std::thread{[&] {
-        const int space = ::open(("/run/netns/" + name).c_str(), O_RDONLY | O_CLOEXEC);
-        ASSERT_EQ(::setns(space, CLONE_NEWNET), 0);
-        ::close(space);
-        work();
-    }}.join();
 }
 
 // Returns true if a client in namespace `from` reaches a listener in namespace `to` through this

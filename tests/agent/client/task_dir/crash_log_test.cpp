@@ -9,25 +9,22 @@
 
 #include <thread>
 
+#include "tests/io/temporary_directory.hpp"
+
 namespace drover::agent {
 namespace {
-
-namespace fs = std::filesystem;
 
 const Uuid allocation = *Uuid::from_text("11111111-2222-3333-4444-555555555555");
 
 class CrashLog : public testing::Test {
 protected:
-    void SetUp() override { fs::create_directories(folder_); }
-    void TearDown() override { fs::remove_all(folder_); }
-
     // Runs `work` in a child process that has opened the crash log. The child is expected to die.
     void die_of(void (*work)()) const {
         const pid_t child = ::fork();
         if (child == 0) {
             const rlimit no_core{0, 0};
             ::setrlimit(RLIMIT_CORE, &no_core);
-            (void)open_crash_log(folder_, {"boot", 7});
+            (void)open_crash_log(folder_.path(), {"boot", 7});
             work();
             ::_exit(0);
         }
@@ -36,11 +33,11 @@ protected:
         ASSERT_NE(status, 0);
     }
     [[nodiscard]] std::vector<Uuid> crashes(const OomCount& now = {"boot", 7}) const {
-        return open_crash_log(folder_, now);
+        return open_crash_log(folder_.path(), now);
     }
 
 private:
-    fs::path folder_ = fs::temp_directory_path() / ("drover-crashes-" + std::to_string(::getpid()));
+    const io::TemporaryDirectory folder_;
 };
 
 int recurse(const volatile char* outer, int left) {

@@ -9,6 +9,7 @@
 #include <fstream>
 
 #include "agent/client/task_dir/put_tree.hpp"
+#include "tests/io/temporary_directory.hpp"
 
 namespace drover::agent {
 namespace {
@@ -18,13 +19,10 @@ namespace fs = std::filesystem;
 class SafePaths : public testing::Test {
 protected:
     SafePaths() {
-        std::string pattern = (fs::temp_directory_path() / ("drover-place-" + std::string(6, 'X')));
-        root_ = ::mkdtemp(pattern.data());
         directory_.emplace(root_.string(), "one");
         EXPECT_TRUE(directory_->build());
         EXPECT_TRUE(directory_->build_task("web", ""));
     }
-    ~SafePaths() override { fs::remove_all(root_); }
 
     [[nodiscard]] Result<SafePath> find(const std::string& path) const {
         return resolve_safe_path(*directory_, "web", path);
@@ -35,7 +33,8 @@ protected:
                      : "refused: " + place.error().message;
     }
 
-    fs::path root_;
+    const io::TemporaryDirectory folder_;
+    const fs::path root_ = folder_.path();
     std::optional<drivers::AllocDir> directory_;
 };
 

@@ -110,12 +110,7 @@ TEST_F(Login, discovery_binds_the_issuer_and_follows_a_new_key) {
         now.algorithm = "ES256";
         now.key_id = "second";
     });
-    unsigned status = 0;
-    for (int tries = 0; tries < 300 && status != 200; ++tries) {
-        std::this_thread::sleep_for(std::chrono::milliseconds{100});
-        status = server.log_in(ops_token()).status;
-    }
-    EXPECT_EQ(status, 200U);
+    EXPECT_TRUE(cluster::eventually([&] { return server.log_in(ops_token()).status == 200; }));
     EXPECT_EQ(provider.key_fetches(), 2);
     EXPECT_TRUE(says(server.log_in(old), 401, "signature"));
 }
@@ -244,10 +239,7 @@ TEST_F(Login, oidc_works_after_the_key_that_sealed_the_client_secret_is_gone) {
     const std::string first =
         "key/" + text_member(json_of(keyring("GET", "keys").body).array()->at(0), "KeyID");
     ASSERT_EQ(keyring("PUT", "rotate?full&algo=aes256-gcm-eddsa").status, 200U);
-    for (int tries = 0; keyring("DELETE", first).status != 200; ++tries) {
-        ASSERT_LT(tries, 1200);
-        std::this_thread::sleep_for(std::chrono::milliseconds{50});
-    }
+    ASSERT_TRUE(cluster::eventually([&] { return keyring("DELETE", first).status == 200; }));
     EXPECT_TRUE(says(complete(begin()), 200, "SecretID"));
 }
 
@@ -415,8 +407,7 @@ TEST_F(ProviderDocuments, a_failure_evicts_no_document_and_expires) {
     EXPECT_EQ(keys(any_age).value_or(nullptr), good);
 
     provider.change([](auto& now) { now.is_down = false; });
-    for (int tries = 0; tries < 600 && !keys(fresh); ++tries)
-        std::this_thread::sleep_for(std::chrono::milliseconds{100});
+    EXPECT_TRUE(cluster::eventually([&] { return keys(fresh).has_value(); }));
     EXPECT_EQ(provider.key_fetches(), 2);
 }
 

@@ -3,8 +3,8 @@
 #include <fstream>
 #include <future>
 
-#include "agent/cli/command.hpp"
 #include "engine/base/percent_encoding.hpp"
+#include "tests/agent/cli/typed_command.hpp"
 #include "tests/agent/server/login/login_server.hpp"
 #include "tests/io/temporary_directory.hpp"
 
@@ -18,11 +18,8 @@ protected:
                           const std::string& token = LoginServer::root) {
         words.push_back("-address=" + server.address());
         words.push_back("-token=" + token);
-        testing::internal::CaptureStdout();
-        testing::internal::CaptureStderr();
-        const auto code = static_cast<unsigned>(cli::run_command_line(words));
-        const std::string out = testing::internal::GetCapturedStdout();
-        return {code, {}, testing::internal::GetCapturedStderr() + out};
+        const cli::Outcome outcome = cli::type(words);
+        return {static_cast<unsigned>(outcome.code), {}, outcome.error + outcome.out};
     }
     std::string file(const char* name, const std::string& text) {
         std::ofstream{folder.path() / name} << text;
