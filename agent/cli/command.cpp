@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <cstdint>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -129,19 +130,37 @@ int run(const Command& command, const std::vector<std::string>& arguments) {
                                         ? "takes no arguments"
                                         : "takes " + std::string{command.usage});
     }
-    if (!command.uses_api) return command.run({*flags, nullptr});
+    if (!command.uses_api)
+        return reporting_errors(command.error_code, [&] { return command.run({*flags, nullptr}); });
     auto api = ApiClient::create(*flags);
     if (!api)
         return report_error("Error initializing client: " + api.error().message,
                             command.error_code);
     warn_of_idle_settings(*flags, api->address());
-    const int code = command.run({*flags, &*api});
+    const int code =
+        reporting_errors(command.error_code, [&] { return command.run({*flags, &*api}); });
     if (code != command.error_code && std::ranges::count(known, "ui", &FlagSpec::name) != 0)
         offer_web_ui(command, {*flags, &*api});
     return code;
 }
 
 }  // namespace
+
+Command::Count Command::count_in(std::string_view usage) {
+    Count count{};
+    int depth = 0;
+    for (std::size_t i = 0; i < usage.size(); ++i) {
+        const bool opens = usage[i] == '<' || usage[i] == '[';
+        if (opens && depth == 0 && !usage.substr(i).starts_with("[options]")) {
+            ++count.max;
+            if (usage[i] == '<') ++count.min;
+        }
+        if (opens) ++depth;
+        if (usage[i] == '>' || usage[i] == ']') --depth;
+    }
+    if (usage.find("...") != std::string_view::npos) count.max = SIZE_MAX;
+    return count;
+}
 
 int run_command_line(const std::vector<std::string>& arguments) {
     const EscapedOutput escaped;
@@ -182,6 +201,14 @@ int run_command_line(const std::vector<std::string>& arguments) {
 int report_error(const std::string& message, int code) {
     std::cerr << message << "\n";
     return code;
+}
+
+int reporting_errors(int error_code, const std::function<int()>& action) {
+    try {
+        return action();
+    } catch (const CommandError& error) {
+        return report_error(error.message, error_code);
+    }
 }
 
 bool confirms(const Invocation& invocation, const std::string& question) {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "agent/cli/api_client.hpp"
+#include "agent/cli/command_error.hpp"
 #include "agent/cli/flags.hpp"
 
 namespace drover::agent::cli {
@@ -24,18 +25,21 @@ struct Command {
     struct Count {
         std::size_t min, max;
     };
+    // Reads how many arguments a usage line shows: <required>, [optional], and ... for any number.
+    [[nodiscard]] static Count count_in(std::string_view usage);
+
     std::vector<std::string_view> names;  // "job run", "run"
-    std::string_view usage{};             // "[options] <path>"
+    std::string_view usage{"[options]"};  // "[options] <path>"
     std::string_view summary;             // one line for lists
     std::string_view topic{};             // what a noun with many commands lists it under
     std::string_view help{};              // what else is worth knowing
     std::string_view exits{};             // "0 done, 1 error, 2 …", where there is more than that
     std::vector<FlagSpec> flags{};
-    Count arguments{0, 0};
+    Count arguments{count_in(usage)};
     int (*run)(const Invocation&);
     bool uses_api = true;
     bool runs_another = false;  // what follows the first argument is another program's
-    int error_code = 1;  // for usage errors
+    int error_code = 1;         // for usage errors and a CommandError
 };
 
 // The first word of commands: "job" of "job run" and "job status".
@@ -68,6 +72,8 @@ int run_named(std::string_view name, const Invocation& invocation);
 
 // "Error …" to standard error; returns the code.
 int report_error(const std::string& message, int code = 1);
+// Returns the exit code of `action`, or prints its CommandError and returns `error_code`.
+int reporting_errors(int error_code, const std::function<int()>& action);
 // Asks on the terminal, unless -yes says it already.
 [[nodiscard]] bool confirms(const Invocation& invocation, const std::string& question);
 // Writes a new file, says so, and returns the exit code.

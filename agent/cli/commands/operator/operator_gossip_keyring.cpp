@@ -14,23 +14,23 @@ int gossip_generate(const Invocation&) {
 }
 
 int gossip_list(const Invocation& invocation) {
-    const auto reply = invocation.api->get("/v1/agent/keyring/list");
-    if (!reply) return report_error("Error listing gossip keys: " + reply.error().message);
-    if (const auto code = print_as_asked(invocation, reply->json)) return *code;
+    const Reply reply =
+        or_fail(invocation.api->get("/v1/agent/keyring/list"), "Error listing gossip keys");
+    if (const auto code = print_as_asked(invocation, reply.json)) return *code;
     const bool verbose = invocation.flags.on("verbose");
-    const std::string of_all = "/" + std::to_string(integer(reply->json, "NumNodes"));
+    const std::string of_all = "/" + std::to_string(integer(reply.json, "NumNodes"));
     std::vector<Row> rows{verbose ? Row{"Key", "Installed", "Primary"} : Row{"Key"}};
-    for (const auto& entry : object(reply->json, "Keys")) {
+    for (const auto& entry : object(reply.json, "Keys")) {
         Row& row = rows.emplace_back(Row{entry.first});
         if (!verbose) continue;
         for (const char* const counts : {"Keys", "PrimaryKeys"})
-            row.push_back(std::to_string(integer(at(reply->json, counts), entry.first)) + of_all);
+            row.push_back(std::to_string(integer(at(reply.json, counts), entry.first)) + of_all);
     }
     std::cout << "Gathering installed encryption keys...\n" << columns(rows);
-    const auto& errors = object(reply->json, "Messages");
+    const auto& errors = object(reply.json, "Messages");
     for (const auto& entry : errors) {
         std::cerr << "Error: " << entry.first
-                  << " did not answer: " << text(at(reply->json, "Messages"), entry.first) << "\n";
+                  << " did not answer: " << text(at(reply.json, "Messages"), entry.first) << "\n";
     }
     return errors.empty() ? 0 : 1;
 }
@@ -60,13 +60,13 @@ int gossip_remove(const Invocation& invocation) {
 std::vector<Command> operator_gossip_keyring_commands() {
     return {
         {.names = {"operator gossip keyring generate", "operator keygen", "keygen"},
+         .usage = "",
          .summary = "Print a new gossip key",
          .help = "The key is 32 random bytes, encoded in base64. Use the key for server.encrypt or "
                  "with `operator gossip keyring install`.",
          .run = gossip_generate,
          .uses_api = false},
         {.names = {"operator gossip keyring list"},
-         .usage = "[options]",
          .summary = "List the gossip keys of all servers",
          .help = "The agent at -address must be a server. The ACL token needs the agent:write "
                  "permission.",
@@ -84,21 +84,18 @@ std::vector<Command> operator_gossip_keyring_commands() {
              "The servers can decrypt messages with an installed key. To rotate the gossip key, "
              "run `install` and then `use` with the new key, and `remove` with the old key. Every "
              "server must be reachable. Pass - as the key to read it from standard input.",
-         .arguments = {1, 1},
          .run = gossip_install},
         {.names = {"operator gossip keyring use"},
          .usage = "[options] <key>",
          .summary = "Make a gossip key the primary key on all servers",
          .help = "The servers encrypt messages with the primary key. The key must already be "
                  "installed on every server. Pass - as the key to read it from standard input.",
-         .arguments = {1, 1},
          .run = gossip_use},
         {.names = {"operator gossip keyring remove"},
          .usage = "[options] <key>",
          .summary = "Remove a gossip key from all servers",
          .help = "You cannot remove a key that is the primary key of any server. Pass - as the key "
                  "to read it from standard input.",
-         .arguments = {1, 1},
          .run = gossip_remove},
     };
 }

@@ -47,10 +47,9 @@ int operator_what_if(const Invocation& invocation) {
     const Flags job_flags = *Flags::parse({{"var", true, {}}, {"var-file", true, {}}}, variables);
     std::vector<schema::Job> jobs;
     for (const std::string& path : flags.values("run")) {
-        auto parsed = read_job_file(path, job_flags);
-        if (!parsed) return report_error(parsed.error().message, simulation_error);
-        for (const auto& warning : parsed->warnings) std::cerr << warning << "\n";
-        jobs.push_back(std::move(parsed->job));
+        auto parsed = or_fail(read_job_file(path, job_flags));
+        for (const auto& warning : parsed.warnings) std::cerr << warning << "\n";
+        jobs.push_back(std::move(parsed.job));
     }
     return run_what_if(invocation, std::move(options), jobs, change_flags);
 }
@@ -76,7 +75,6 @@ std::vector<Command> operator_simulate_commands() {
          json_flag});
     return {
         {.names = {"operator upgrade plan"},
-         .usage = "[options]",
          .summary = "Plan the upgrade to this release, and prove it with the cluster's state",
          .help = "Run the command from the new package. It simulates the upgrade with the engines "
                  "of both releases, and lists the steps and the changed behaviour. It only reads "
@@ -86,7 +84,6 @@ std::vector<Command> operator_simulate_commands() {
          .run = operator_upgrade_plan,
          .error_code = simulation_error},
         {.names = {"operator what-if"},
-         .usage = "[options]",
          .summary = "Simulate failures and changes in a copy of the cluster",
          .help = "All changes happen together. The report shows which jobs lose instances and for "
                  "how long, what no longer fits, and whether the servers keep their quorum. The "
