@@ -1,8 +1,8 @@
 #include "sim/run/sweep.hpp"
 
-#include <algorithm>
 #include <atomic>
 #include <bit>
+#include <map>
 #include <mutex>
 #include <thread>
 
@@ -28,47 +28,35 @@ RunReport run_once(const Scenario& scenario, std::uint64_t seed, const SweepOpti
     return report;
 }
 
+// An engine of another release runs only on the thread that has loaded it: see engine_handle.hpp.
+unsigned usable_threads(const Scenario& scenario, const SweepOptions& options) {
+    return scenario.releases().empty() ? options.threads : 1;
+}
+
 class Sweep {
 public:
-    Sweep(const Scenario& scenario, SeedRange seeds, const SweepOptions& options,
-          const Progress& progress)
+    Sweep(const Scenario& scenario, SeedRange seeds, const SweepOptions& options)
         : scenario_{scenario},
           seeds_{seeds},
           options_{options},
-          progress_{progress},
-          reports_(seeds.last - seeds.first + 1),
-          stop_at_{reports_.size()} {}
+          reports_(seeds.last - seeds.first + 1) {}
 
-    SweepReport report() {
-        std::vector<std::thread> threads;
-        for (unsigned i = 1; i < options_.threads && i < reports_.size(); ++i)
-            threads.emplace_back([this] { work(); });
-        work();
-        for (auto& thread : threads) thread.join();
-        return sum();
-    }
-
-private:
-    void work() {
-        for (std::size_t i = next_++; i < reports_.size(); i = next_++) {
-            // After a failure only the seeds below it still matter.
-            if (i > stop_at_) continue;
-            const bool alone = reports_.size() == 1;
+    SweepReport report(const Progress& progress) {
+        const bool alone = reports_.size() == 1;
+        const auto try_seed = [&](std::uint64_t i, unsigned /*thread*/) {
             reports_[i] =
                 run_once(scenario_, seeds_.first + i, options_,
                          alone ? options_.progress : RunProgress{}, alone ? options_.threads : 1);
-            const std::lock_guard lock{mutex_};
-            if (!reports_[i].as_expected && !options_.keep_going)
-                stop_at_ = std::min(stop_at_.load(), i);
-            if (progress_) progress_(++done_, reports_.size());
-        }
+            return reports_[i].as_expected ? std::nullopt : std::optional{reports_[i]};
+        };
+        return sum(try_cases(scenario_, reports_.size(), options_, progress, try_seed).tried);
     }
 
-    SweepReport sum() {
+private:
+    SweepReport sum(std::size_t end) {
         SweepReport sum;
         sum.seeds = seeds_;
         std::vector<bool> sometimes(scenario_.checks.sometimes.size());
-        const std::size_t end = std::min(reports_.size(), stop_at_ + 1);
         for (std::size_t i = 0; i < end; ++i) {
             RunReport& one = reports_[i];
             ++sum.runs;
@@ -126,12 +114,7 @@ private:
     const Scenario& scenario_;
     SeedRange seeds_;
     const SweepOptions& options_;
-    const Progress& progress_;
     std::vector<RunReport> reports_;
-    std::atomic<std::size_t> next_{0};
-    std::atomic<std::size_t> stop_at_;
-    std::mutex mutex_;
-    std::uint64_t done_{0};
 };
 
 }  // namespace
@@ -139,8 +122,34 @@ private:
 SweepReport sweep(const Scenario& scenario, SeedRange seeds, const SweepOptions& options,
                   const Progress& progress) {
     SweepOptions chosen = options;
-    if (!scenario.releases().empty()) chosen.threads = 1;  // see releases/engine_handle.hpp
-    return Sweep{scenario, seeds, chosen, progress}.report();
+    chosen.threads = usable_threads(scenario, options);
+    return Sweep{scenario, seeds, chosen}.report(progress);
+}
+
+CaseResults<std::uint64_t> try_cases(const Scenario& scenario, std::uint64_t count,
+                                     const SweepOptions& options, const Progress& progress,
+                                     const TryCase& try_case) {
+    std::atomic<std::uint64_t> next{0}, end{count};
+    std::mutex mutex;
+    std::map<std::uint64_t, RunReport> failed;
+    std::uint64_t done = 0;
+    const auto work = [&](unsigned thread) {
+        for (std::uint64_t index = next++; index < end; index = next++) {
+            std::optional<RunReport> failure = try_case(index, thread);
+            const std::lock_guard lock{mutex};
+            if (progress) progress(++done, count);
+            if (!failure) continue;
+            failed.emplace(index, std::move(*failure));
+            // After a failure only the cases below it still matter.
+            if (!options.keep_going) end = failed.begin()->first + 1;
+        }
+    };
+    const unsigned usable = usable_threads(scenario, options);
+    std::vector<std::thread> threads;
+    for (unsigned i = 1; i < usable && i < count; ++i) threads.emplace_back(work, i);
+    work(0);
+    for (std::thread& thread : threads) thread.join();
+    return {end, {failed.begin(), failed.lower_bound(end)}};
 }
 
 }  // namespace drover::sim

@@ -6,6 +6,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "sim/run/run.hpp"
@@ -42,5 +43,18 @@ using Progress = std::function<void(std::uint64_t done, std::uint64_t all)>;
 
 [[nodiscard]] SweepReport sweep(const Scenario& scenario, SeedRange seeds,
                                 const SweepOptions& options, const Progress& progress = {});
+
+template <class Case>
+struct CaseResults {
+    std::uint64_t tried{};  // without keep_going, the cases up to and with the first failure
+    std::vector<std::pair<Case, RunReport>> failures;
+};
+// Returns the report of a case that has failed. `thread` is below SweepOptions::threads.
+using TryCase = std::function<std::optional<RunReport>(std::uint64_t index, unsigned thread)>;
+// Tries the cases below `count` in parallel. The results do not depend on the number of threads.
+[[nodiscard]] CaseResults<std::uint64_t> try_cases(const Scenario& scenario, std::uint64_t count,
+                                                   const SweepOptions& options,
+                                                   const Progress& progress,
+                                                   const TryCase& try_case);
 
 }  // namespace drover::sim

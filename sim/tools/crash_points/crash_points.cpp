@@ -1,7 +1,5 @@
 #include "sim/tools/crash_points/crash_points.hpp"
 
-#include <deque>
-
 #include "sim/scenario/reader/timeline_reader.hpp"
 #include "sim/script/faults/step_text.hpp"
 #include "sim/script/workloads/workload.hpp"
@@ -54,26 +52,15 @@ CrashSurvey survey_crash_points(const Scenario& scenario, std::uint64_t seed) {
 CrashResults try_crashes(const Scenario& scenario, std::uint64_t seed,
                          const std::vector<CrashCase>& cases, const SweepOptions& options,
                          const Progress& progress) {
-    current_run = {&scenario, seed};
-    const unsigned threads = scenario.releases().empty() ? options.threads : 1;
-    Background background{threads - 1};
-    std::deque<std::function<RunReport()>> running;
-    CrashResults results;
-    while (results.tried < cases.size() && (options.keep_going || results.failures.empty())) {
-        while (running.size() < 4 * std::size_t{threads} &&
-               results.tried + running.size() < cases.size()) {
-            const CrashCase& next = cases[results.tried + running.size()];
-            running.push_back(background.ahead(
-                [&scenario, seed, next] { return run_with_crash(scenario, seed, next); }));
-        }
-        const RunReport report = running.front()();
-        running.pop_front();
-        if (report.verdict != Class::pass)
-            results.failures.emplace_back(cases[results.tried], report);
-        ++results.tried;
-        if (progress) progress(results.tried, cases.size());
-    }
-    return results;
+    const auto try_crash = [&](std::uint64_t index, unsigned /*thread*/) {
+current_run = {&scenario, seed};
+const RunReport report = run_with_crash(scenario, seed, cases[index]);
+return report.verdict == Class::pass ? std::nullopt : std::optional{report};
+};
+const auto [tried, failures] = try_cases(scenario, cases.size(), options, progress, try_crash);
+CrashResults results{tried, {}};
+for (const auto& [index, report] : failures) results.failures.emplace_back(cases[index], report);
+return results;
 }
 
 }  // namespace drover::sim

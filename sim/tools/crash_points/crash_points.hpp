@@ -27,10 +27,7 @@ struct CrashSurvey {
 // because the store keeps whole batches in their order.
 [[nodiscard]] CrashSurvey survey_crash_points(const Scenario& scenario, std::uint64_t seed);
 
-struct CrashResults {
-    std::uint64_t tried{};
-    std::vector<std::pair<CrashCase, RunReport>> failures;
-};
+using CrashResults = CaseResults<CrashCase>;
 // The results do not depend on the number of threads.
 [[nodiscard]] CrashResults try_crashes(const Scenario& scenario, std::uint64_t seed,
                                        const std::vector<CrashCase>& cases,

@@ -61,32 +61,23 @@ std::uint64_t CaseList::Sample::pick(std::uint64_t index) const {
     return first + Prng{index}.below((index + 1) * possible / chosen - first);
 }
 
-ExploredCase CaseList::remedy_at(std::uint64_t number) const {
-    std::size_t state = 0;
-    for (; number >= states_.at(state).remedies.size(); ++state)
-        number -= states_[state].remedies.size();
-    const std::vector<Intervention>& all = interventions_[state];
-    ExploredCase explored{&states_[state], {}};
-    append_intervention(explored, all[all.size() - states_[state].remedies.size() + number], 0s);
-    return explored;
-}
 
 ExploredCase CaseList::at(std::uint64_t index) const {
-    if (index < remedies_.chosen) return remedy_at(remedies_.pick(index));
-    index -= remedies_.chosen;
-    const bool is_pair = index >= singles_.chosen;
-    std::uint64_t number = is_pair ? pairs_.pick(index - singles_.chosen) : singles_.pick(index);
-    for (std::size_t state = 0;; ++state) {
-        const std::vector<Intervention>& all = interventions_.at(state);
-        const std::uint64_t count = is_pair ? all.size() * all.size() * pair_gaps.size()
-                                            : all.size() - states_[state].remedies.size();
-        if (number >= count) {
-            number -= count;
-            continue;
-        }
-        ExploredCase explored{&states_[state], {}};
-        append_intervention(explored, all[number % all.size()], 0s);
-        number /= all.size();
+    const std::uint64_t first_pair = remedies_.chosen + singles_.chosen;
+const bool is_remedy = index < remedies_.chosen, is_pair = index >= first_pair;
+std::uint64_t number = is_remedy ? remedies_.pick(index) : is_pair ? pairs_.pick(index - first_pair) : singles_.pick(index - remedies_.chosen);
+for (std::size_t state = 0;; ++state) {
+const std::vector<Intervention>& all = interventions_.at(state);
+const std::size_t first_remedy = all.size() - states_[state].remedies.size();
+const std::uint64_t count = is_remedy ? all.size() - first_remedy : is_pair ? all.size() * all.size() * pair_gaps.size() : first_remedy;
+if (number >= count) {
+number -= count;
+continue;
+}
+if (is_remedy) number += first_remedy;
+ExploredCase explored{&states_[state], {}};
+append_intervention(explored, all[number % all.size()], 0s);
+number /= all.size();
         if (is_pair)
             append_intervention(explored, all[number % all.size()],
                                 pair_gaps.at(number / all.size()));

@@ -34,7 +34,6 @@ private:
         [[nodiscard]] std::uint64_t pick(std::uint64_t index) const;
     };
 
-    [[nodiscard]] ExploredCase remedy_at(std::uint64_t number) const;
 
     const std::vector<WaitingState>& states_;
     std::vector<std::vector<Intervention>> interventions_;  // by state

@@ -1,10 +1,5 @@
 #include "sim/tools/explore/explore.hpp"
 
-#include <atomic>
-#include <map>
-#include <mutex>
-#include <thread>
-
 #include "engine/base/ensure.hpp"
 #include "sim/scenario/reader/timeline_reader.hpp"
 #include "sim/world/kernel/current_run.hpp"
@@ -49,32 +44,17 @@ RunReport CaseRunner::run_case(const ExploredCase& explored) {
 
 ExploreResults explore(const Scenario& scenario, std::uint64_t seed, const CaseList& cases,
                        const SweepOptions& options, const Progress& progress) {
-    std::atomic<std::uint64_t> next{0}, end{cases.size()};
-    std::mutex mutex;
-    std::map<std::uint64_t, RunReport> failed;
-    std::uint64_t done = 0;
-    const auto work = [&] {
-        current_run = {&scenario, seed};
-        CaseRunner runner{scenario, seed};
-        for (std::uint64_t index = next++; index < end; index = next++) {
-            RunReport report = runner.run_case(cases.at(index));
-            const std::lock_guard lock{mutex};
-            if (progress) progress(++done, cases.size());
-            if (report.verdict == Class::pass) continue;
-            failed.emplace(index, std::move(report));
-            if (!options.keep_going) end = failed.begin()->first + 1;
-        }
-    };
-    std::vector<std::thread> threads(scenario.releases().empty() ? options.threads - 1 : 0);
-    for (std::thread& thread : threads) thread = std::thread{work};
-    work();
-    for (std::thread& thread : threads) thread.join();
-
-    ExploreResults results{end, {}};
-    for (auto& [index, report] : failed) {
-        if (index < end) results.failures.emplace_back(cases.at(index), std::move(report));
-    }
-    return results;
+    std::vector<std::optional<CaseRunner>> runners(options.threads);
+const auto try_case = [&](std::uint64_t index, unsigned thread) {
+current_run = {&scenario, seed};
+if (!runners[thread]) runners[thread].emplace(scenario, seed);
+const RunReport report = runners[thread]->run_case(cases.at(index));
+return report.verdict == Class::pass ? std::nullopt : std::optional{report};
+};
+const auto [tried, failures] = try_cases(scenario, cases.size(), options, progress, try_case);
+ExploreResults results{tried, {}};
+for (const auto& [index, report] : failures) results.failures.emplace_back(cases.at(index), report);
+return results;
 }
 
 }  // namespace drover::sim

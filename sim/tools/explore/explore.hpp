@@ -21,10 +21,7 @@ private:
     Duration paused_at_{};
 };
 
-struct ExploreResults {
-    std::uint64_t tried{};
-    std::vector<std::pair<ExploredCase, RunReport>> failures;
-};
+using ExploreResults = CaseResults<ExploredCase>;
 
 // The results do not depend on the number of threads.
 [[nodiscard]] ExploreResults explore(const Scenario& scenario, std::uint64_t seed,
