@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "engine/base/prng.hpp"
-#include "engine/state/features.hpp"
 #include "sim/run/scenario_file.hpp"
 #include "sim/world/releases/releases.hpp"
 
@@ -67,10 +66,7 @@ std::optional<Reason> reason_for(const Shortage& before, const Shortage& after) 
 }
 
 std::uint32_t Comparison::level() const {
-    const auto level_of = [](const std::string& release) {
-        return release == "HEAD" ? state::newest_level : level_of_release(release);
-    };
-    return std::min(level_of(from), level_of(to));
+    return std::min(level_of_release(from), level_of_release(to));
 }
 
 void Comparison::add_seed(std::uint64_t seed) {

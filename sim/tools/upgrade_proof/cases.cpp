@@ -57,9 +57,8 @@ constexpr int agents_span_max_ms = 20'000;
 // is for the last agent to come back.
 constexpr int agents_spare_s = 4;
 
-std::uint32_t level_of(const std::string& release) {
-    return release == "HEAD" ? state::newest_level : level_of_release(release);
-}
+
+std::string server(std::size_t number) { return "server(" + std::to_string(number) + ")"; }
 
 // Builds the timeline of one upgrade path, step by step.
 class TimelineBuilder {
@@ -68,20 +67,19 @@ public:
         : proof_{proof}, nodes_{static_cast<int>(nodes)} {}
 
     TimelineBuilder& up(const std::string& target) { return change("upgrade", target, proof_.to); }
-    TimelineBuilder& back(const std::string& target) {
+    // Upgrades the servers with these numbers, in their order.
+TimelineBuilder& up(std::size_t first, std::size_t last) {
+for (std::size_t number = first; number <= last; ++number) up(server(number));
+return *this;
+}
+TimelineBuilder& back(const std::string& target) {
         return change("downgrade", target, proof_.from);
     }
     TimelineBuilder& agents_up() { return change_agents("upgrade", proof_.to); }
     TimelineBuilder& agents_back() { return change_agents("downgrade", proof_.from); }
     TimelineBuilder& fault(const std::string& verb, const std::string& target,
                            const std::string& restart, int delay_s = 1) {
-        YAML::Node step;
-        step["id"] = verb + "-" + std::to_string(steps_.size() + 1);
-        step["at"] = std::to_string(at_s_ - pause_s + delay_s) + "s";
-        step["do"] = verb;
-        step["target"] = target;
-        step["restart"] = restart;
-        steps_.push_back(step);
+        add_step(next_id(verb), at_s_ - pause_s + delay_s, verb, target)["restart"] = restart;
         return *this;
     }
     TimelineBuilder& wait(int seconds) {
@@ -90,12 +88,7 @@ public:
     }
     // Finalizes the upgrade, and then upgrades the node agents if they still run the old release.
     TimelineBuilder& finalize() {
-        YAML::Node step;
-        step["id"] = "finalize";
-        step["at"] = std::to_string(at_s_) + "s";
-        step["do"] = "finalize";
-        step["target"] = "leader";
-        steps_.push_back(step);
+        add_step("finalize", at_s_, "finalize", "leader");
         at_s_ += pause_s;
         if (nodes_ == 0 || are_agents_new_) return wait(pause_s);
         return agents_up();
@@ -106,7 +99,20 @@ public:
     [[nodiscard]] int nodes() const { return nodes_; }
 
 private:
-    // Imported nodes that are down take their turns too.
+    [[nodiscard]] std::string next_id(const std::string& verb) const {
+return verb + "-" + std::to_string(steps_.size() + 1);
+}
+// The caller may add further keys to the result, which refers to the step in the list.
+YAML::Node add_step(const std::string& id, int at_s, const std::string& verb, const std::string& target) {
+YAML::Node step;
+step["id"] = id;
+step["at"] = std::to_string(at_s) + "s";
+step["do"] = verb;
+step["target"] = target;
+steps_.push_back(step);
+return step;
+}
+// Imported nodes that are down take their turns too.
     [[nodiscard]] int machines() const {
         const auto is_down = [](const auto& node) { return is_unreachable(*node); };
         return nodes_ + static_cast<int>(
@@ -123,15 +129,10 @@ private:
     }
     TimelineBuilder& change(const std::string& verb, const std::string& target,
                             const std::string& release, const std::string& gap = {}) {
-        YAML::Node step;
-        step["id"] = verb + "-" + std::to_string(steps_.size() + 1);
-        step["at"] = std::to_string(at_s_) + "s";
-        step["do"] = verb;
-        step["target"] = target;
+        YAML::Node step = add_step(next_id(verb), at_s_, verb, target);
         step["release"] = release;
         step["restart"] = "1s";
         if (!gap.empty()) step["gap"] = gap;
-        steps_.push_back(step);
         at_s_ += pause_s;
         return *this;
     }
@@ -143,7 +144,6 @@ private:
     bool are_agents_new_ = false;
 };
 
-std::string server(std::size_t number) { return "server(" + std::to_string(number) + ")"; }
 
 // Wraps a single value in a list, as the scenario reader does.
 YAML::Node as_list(const YAML::Node& node) {
@@ -153,169 +153,129 @@ YAML::Node as_list(const YAML::Node& node) {
     return list;
 }
 
-class CaseWriter {
-public:
-    CaseWriter(const Proof& proof, YAML::Node base, bool changes_templates)
-        : proof_{proof}, base_{base}, changes_templates_{changes_templates} {}
+struct UpgradePath {
+std::string name;
+std::size_t servers{};
+TimelineBuilder timeline;
+};
 
-    // Adds a scenario in which all servers and nodes start on the old release.
-    Result<void> add(const std::string& name, std::size_t servers,
-                     const TimelineBuilder& timeline) {
-        YAML::Node file = YAML::Clone(base_);
+// Returns a scenario in which all servers and nodes start on the old release.
+std::string path_text(const Proof& proof, const YAML::Node& base, bool changes_templates, const UpgradePath& path) {
+const auto& [name, servers, timeline] = path;
+        YAML::Node file = YAML::Clone(base);
         file["format"] = "sim/1";
         file["name"] = name;
         YAML::Node server_settings = file["cluster"]["servers"];
         if (!server_settings.IsMap()) server_settings = YAML::Node{YAML::NodeType::Map};
         server_settings.remove("level");
         server_settings["count"] = servers;
-        server_settings["release"] = proof_.from;
+        server_settings["release"] = proof.from;
         file["cluster"]["servers"] = server_settings;
         file["cluster"]["nodes"] = as_list(file["cluster"]["nodes"]);
-        for (auto node : file["cluster"]["nodes"]) node["release"] = proof_.from;
+        for (auto node : file["cluster"]["nodes"]) node["release"] = proof.from;
         file["timeline"] = YAML::Clone(timeline.steps());
-        for (int at_s = first_turn_s + 3; changes_templates_ && at_s < timeline.end_s();
+        for (int at_s = first_turn_s + 3; changes_templates && at_s < timeline.end_s();
              at_s += template_interval_s) {
             file["timeline"].push_back(
                 YAML::Load("{at: " + std::to_string(at_s) + "s, do: change-templates, job: shop}"));
         }
-        for (const auto& step : YAML::Load(proof_.more_steps)) file["timeline"].push_back(step);
+        for (const auto& step : YAML::Load(proof.more_steps)) file["timeline"].push_back(step);
         file["phases"].push_back(
             YAML::Load("{name: chaos, for: " + std::to_string(timeline.end_s()) + "s}"));
         file["check"]["eventually"] = as_list(file["check"]["eventually"]);
         for (const std::string& condition :
-             {"cluster.level == " + std::to_string(level_of(proof_.to)),
-              "servers.of_release(" + proof_.to + ") == " + std::to_string(servers),
-              "nodes.of_release(" + proof_.to + ") == " + std::to_string(timeline.nodes())}) {
+             {"cluster.level == " + std::to_string(level_of_release(proof.to)),
+              "servers.of_release(" + proof.to + ") == " + std::to_string(servers),
+              "nodes.of_release(" + proof.to + ") == " + std::to_string(timeline.nodes())}) {
             file["check"]["eventually"].push_back(condition);
         }
         YAML::Emitter out;
         out << file;
-        std::string text = std::string{out.c_str()} + "\n";
-        auto scenario = read_scenario(text, name, proof_.state);
-        if (!scenario) return tl::unexpected{scenario.error()};
-        cases.push_back({name, std::move(text), std::move(*scenario)});
-        return {};
-    }
-
-    std::vector<ProofCase> cases;
-
-private:
-    const Proof& proof_;
-    const YAML::Node base_;
-    bool changes_templates_;
-};
+        return std::string{out.c_str()} + "\n";
+}
 
 class UpgradePaths {
 public:
-    UpgradePaths(const Proof& proof, CaseWriter& writer, std::size_t servers, std::size_t nodes)
-        : proof_{proof}, writer_{writer}, servers_{servers}, nodes_{nodes} {}
+    UpgradePaths(const Proof& proof, std::vector<UpgradePath>& paths, std::size_t servers, std::size_t nodes)
+: proof_{proof}, paths_{paths}, servers_{servers}, nodes_{nodes} {}
 
-    Result<void> write() {
-        using Group = Result<void> (UpgradePaths::*)();
-        const Group orders =
-            servers_ <= 3 ? &UpgradePaths::every_order : &UpgradePaths::every_leader_position;
-        for (const Group group : {orders, &UpgradePaths::crashes, &UpgradePaths::rollbacks,
-                                  &UpgradePaths::agents, &UpgradePaths::snapshots}) {
-            if (auto done = (this->*group)(); !done) return done;
-        }
-        return {};
-    }
+void all() {
+servers_ <= 3 ? every_order() : every_leader_position();
+crashes();
+rollbacks();
+agents();
+snapshots();
+}
     // Varies only the leader's position in the upgrade order, because the followers are
     // interchangeable.
-    Result<void> every_leader_position() {
+    void every_leader_position() {
         const std::string old = "release=" + proof_.from + ")";
         for (std::size_t turn = 1; turn <= servers_; ++turn) {
-            TimelineBuilder timeline{proof_, nodes_};
+            TimelineBuilder timeline = begin();
             for (std::size_t i = 1; i <= servers_; ++i) {
                 timeline.up(i < turn ? "follower(" + old : i == turn ? "leader" : "server(" + old);
             }
-            const std::string name =
-                std::to_string(servers_) + " servers, the leader as number " + std::to_string(turn);
-            if (auto done = add(name, timeline.finalize()); !done) return done;
-        }
-        return {};
+            add(std::to_string(servers_) + " servers, the leader as number " + std::to_string(turn), timeline);
+}
     }
 
 private:
-    Result<void> add(const std::string& name, const TimelineBuilder& timeline) {
-        return writer_.add(name, servers_, timeline);
-    }
+    [[nodiscard]] TimelineBuilder begin() const { return {proof_, nodes_}; }
+void add(const std::string& name, TimelineBuilder& timeline) {
+paths_.push_back({name, servers_, timeline.finalize()});
+}
 
-    Result<void> every_order() {
+    void every_order() {
         std::vector<std::size_t> order(servers_);
         std::iota(order.begin(), order.end(), 1);
         do {
-            TimelineBuilder timeline{proof_, nodes_};
+            TimelineBuilder timeline = begin();
             std::string name = "servers in the order";
             for (const std::size_t one : order) {
                 timeline.up(server(one));
                 name += " " + std::to_string(one);
             }
-            if (auto done = add(name, timeline.finalize()); !done) return done;
-        } while (std::ranges::next_permutation(order).found);
-        return {};
+            add(name, timeline);
+} while (std::ranges::next_permutation(order).found);
     }
 
-    Result<void> crashes() {
-        for (std::size_t turn = 1; turn <= servers_; ++turn) {
-            TimelineBuilder timeline{proof_, nodes_};
-            for (std::size_t i = 1; i <= servers_; ++i) {
-                timeline.up(server(i));
-                if (i != turn) continue;
-                timeline.fault("crash", server(i), "1s", 2)
-                    .fault("crash", "leader", "1s", 4)
-                    .wait(4);
-            }
-            const std::string name = "crashes after turn " + std::to_string(turn);
-            if (auto done = add(name, timeline.finalize()); !done) return done;
-        }
-        return {};
-    }
+    void crashes() {
+for (std::size_t turn = 1; turn <= servers_; ++turn) {
+TimelineBuilder timeline = begin();
+timeline.up(1, turn).fault("crash", server(turn), "1s", 2);
+timeline.fault("crash", "leader", "1s", 4).wait(4).up(turn + 1, servers_);
+add("crashes after turn " + std::to_string(turn), timeline);
+}
+}
 
-    // Until an upgrade is finalized, it can be rolled back after any step.
-    Result<void> rollbacks() {
-        for (std::size_t turn = 1; turn <= servers_; ++turn) {
-            TimelineBuilder timeline{proof_, nodes_};
-            for (std::size_t i = 1; i <= turn; ++i) timeline.up(server(i));
-            for (std::size_t i = turn; i >= 1; --i) timeline.back(server(i));
-            for (std::size_t i = 1; i <= servers_; ++i) timeline.up(server(i));
-            const std::string name = "back after turn " + std::to_string(turn) + ", and up again";
-            if (auto done = add(name, timeline.finalize()); !done) return done;
-        }
-        return {};
-    }
+// Until an upgrade is finalized, it can be rolled back after any step.
+void rollbacks() {
+for (std::size_t turn = 1; turn <= servers_; ++turn) {
+TimelineBuilder timeline = begin().up(1, turn);
+for (std::size_t i = turn; i >= 1; --i) timeline.back(server(i));
+add("back after turn " + std::to_string(turn) + ", and up again", timeline.up(1, servers_));
+}
+}
 
-    Result<void> agents() {
-        if (nodes_ == 0) return {};
-        TimelineBuilder before{proof_, nodes_}, after{proof_, nodes_}, back{proof_, nodes_};
-        before.agents_up().wait(4);
-        for (std::size_t i = 1; i <= servers_; ++i) before.up(server(i));
-        for (std::size_t i = 1; i <= servers_; ++i) after.up(server(i));
-        after.agents_up().wait(4);
-        back.agents_up().wait(4).agents_back().wait(4);
-        for (std::size_t i = 1; i <= servers_; ++i) back.up(server(i));
-        if (auto done = add("agents before servers", before.finalize()); !done) return done;
-        if (auto done = add("agents after servers", after.finalize()); !done) return done;
-        return add("agents up and back before servers", back.finalize());
-    }
+void agents() {
+if (nodes_ == 0) return;
+add("agents before servers", begin().agents_up().wait(4).up(1, servers_));
+add("agents after servers", begin().up(1, servers_).agents_up().wait(4));
+add("agents up and back before servers", begin().agents_up().wait(4).agents_back().wait(4).up(1, servers_));
+}
 
-    // A server that was down for a long time receives a snapshot written by the other release,
-    // followed by the later log entries.
-    Result<void> snapshots() {
-        if (servers_ < 3) return {};
-        TimelineBuilder old_reader{proof_, nodes_}, new_reader{proof_, nodes_};
-        for (std::size_t i = 1; i < servers_; ++i) old_reader.up(server(i));
-        old_reader.fault("crash", server(servers_), "20s").wait(24).up(server(servers_));
-        new_reader.up(server(1)).fault("crash", server(1), "20s", 3).wait(24);
-        for (std::size_t i = 2; i <= servers_; ++i) new_reader.up(server(i));
-        auto done = add("an old server catches up with new ones", old_reader.finalize());
-        if (!done) return done;
-        return add("a new server catches up with old ones", new_reader.finalize());
-    }
+// A server that was down for a long time receives a snapshot written by the other release,
+// followed by the later log entries.
+void snapshots() {
+if (servers_ < 3) return;
+const std::string last = server(servers_);
+add("an old server catches up with new ones", begin().up(1, servers_ - 1).fault("crash", last, "20s").wait(24).up(last));
+add("a new server catches up with old ones", begin().up(server(1)).fault("crash", server(1), "20s", 3).wait(24).up(2, servers_));
+}
 
-    const Proof& proof_;
-    CaseWriter& writer_;
-    std::size_t servers_;
+const Proof& proof_;
+std::vector<UpgradePath>& paths_;
+std::size_t servers_;
     std::size_t nodes_;
 };
 
@@ -323,9 +283,9 @@ private:
 
 Result<std::vector<ProofCase>> proof_cases(Proof proof) {
     YAML::Node base = YAML::Load(default_cluster);
-    if (level_of(proof.from) >= state::system_jobs_level)
+    if (level_of_release(proof.from) >= state::system_jobs_level)
         base["load"].push_back(YAML::Load(system_job));
-    const bool is_secured = proof.like_text.empty() && level_of(proof.from) >= state::access_level;
+    const bool is_secured = proof.like_text.empty() && level_of_release(proof.from) >= state::access_level;
     if (is_secured) {
         const YAML::Node more = YAML::Load(secured_cluster);
         for (const YAML::Node& load : more["load"]) base["load"].push_back(load);
@@ -349,14 +309,17 @@ Result<std::vector<ProofCase>> proof_cases(Proof proof) {
             if (file[section]) base[section] = file[section];
         }
     }
-    CaseWriter writer{proof, base, is_secured};
-    if (auto done = UpgradePaths{proof, writer, servers, nodes}.write(); !done)
-        return tl::unexpected{done.error()};
-    if (proof.like_text.empty()) {
-        auto done = UpgradePaths{proof, writer, 5, nodes}.every_leader_position();
-        if (!done) return tl::unexpected{done.error()};
-    }
-    return std::move(writer.cases);
+    std::vector<UpgradePath> paths;
+UpgradePaths{proof, paths, servers, nodes}.all();
+if (proof.like_text.empty()) UpgradePaths{proof, paths, 5, nodes}.every_leader_position();
+std::vector<ProofCase> cases;
+for (const UpgradePath& path : paths) {
+std::string text = path_text(proof, base, is_secured, path);
+auto scenario = read_scenario(text, path.name, proof.state);
+if (!scenario) return tl::unexpected{scenario.error()};
+cases.push_back({path.name, std::move(text), std::move(*scenario)});
+}
+return cases;
 }
 
 }  // namespace drover::sim

@@ -37,7 +37,7 @@ private:
     std::map<std::string, host::LoadedEngine> loaded_;
 };
 
-// Returns the highest feature level that the release supports.
+// Returns the highest feature level that the release supports. HEAD is this build.
 [[nodiscard]] std::uint32_t level_of_release(std::string_view release);
 // Whether the release came before the one that introduced the level. An empty name is this build.
 [[nodiscard]] inline bool is_release_before(std::string_view release, std::uint32_t level) {
