@@ -4,9 +4,7 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
-#include <array>
 #include <string>
-#include <string_view>
 #include <thread>
 #include <vector>
 
@@ -16,21 +14,6 @@
 #include "sim/cli/own_cluster_options.hpp"
 
 namespace drover::sim {
-
-struct ExitCode {
-    int code;
-    std::string_view meaning;
-};
-
-inline constexpr std::array exit_codes{
-    ExitCode{0, "every run ended as its scenario expects"},
-    ExitCode{exit_usage, "an argument or a scenario is invalid"},
-    ExitCode{10, "safety: something happened that must never happen"},
-    ExitCode{11, "liveness: something did not happen in time"},
-    ExitCode{12, "vacuous: what the scenario asks for never happened, so the run proves nothing"},
-    ExitCode{13, "two runs with the same seed differ"},
-    ExitCode{14, "the run used up its budget"},
-    ExitCode{15, "the engine crashed"}};
 
 inline std::string exit_codes_text() {
     std::string text = "Exit codes:";
@@ -94,11 +77,7 @@ inline void describe_downtime(CLI::App& app, Arguments& arguments) {
 
 inline CLI::App& describe_single_run(CLI::App& app, Arguments& arguments, const char* name,
                                      const char* summary) {
-    CLI::App& command = *app.add_subcommand(name, summary);
-    command.add_option("FILE", arguments.files, "a scenario file (format sim/1)")
-        ->required()
-        ->expected(1)
-        ->allow_extra_args(false);
+    CLI::App& command = describe_with_file(app, arguments, name, summary, "a scenario file (format sim/1)");
     command.add_option("--seed", arguments.seed, "the seed of the run, such as 7 or 0x5eed");
     describe_engines(command, arguments);
     return command;

@@ -1,4 +1,4 @@
-// The subcommands of `sim`. Each has its own source file, and returns the exit code.
+// The subcommands of `sim`. Each returns the exit code.
 #pragma once
 
 #include "sim/cli/arguments.hpp"
@@ -11,6 +11,7 @@ namespace drover::sim {
 [[nodiscard]] int expand_command(const Arguments& arguments);
 [[nodiscard]] int explore_command(const Arguments& arguments);
 [[nodiscard]] int import_command(const Arguments& arguments);
+[[nodiscard]] int prove_upgrade(const Arguments& arguments);
 [[nodiscard]] int real_check_command(const Arguments& arguments);
 [[nodiscard]] int real_run_command(const Arguments& arguments);
 [[nodiscard]] int replay_command(const Arguments& arguments);

@@ -3,6 +3,7 @@
 #include <iostream>
 #include <mutex>
 
+#include "engine/base/strings.hpp"
 #include "engine/base/text.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/json_value.hpp"
@@ -18,11 +19,8 @@ namespace drover::sim {
 namespace {
 
 std::string wait_text(const WaitingState& state) {
-    std::string kinds;
-    for (const std::string_view kind : state.kinds)
-        kinds += (kinds.empty() ? "" : ", ") + std::string{kind};
     return escaped_for_terminal("job " + state.job->id() + " at " + seconds(state.at) + " (" +
-                                kinds + "): " + state.description);
+                                joined(state.kinds, ", ") + "): " + state.description);
 }
 
 schema::JsonValue wait_json(const WaitingState& state) {

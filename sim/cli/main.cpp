@@ -16,7 +16,6 @@
 #include "io/os/terminal.hpp"
 #include "sim/cli/command_line.hpp"
 #include "sim/cli/commands.hpp"
-#include "sim/cli/proof_command.hpp"
 #include "sim/cli/run_json.hpp"
 #include "sim/cli/shared.hpp"
 #include "sim/run/scenario_file.hpp"

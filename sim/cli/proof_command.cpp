@@ -1,15 +1,17 @@
-#include "sim/cli/proof_command.hpp"
+// Implements `sim upgrade-proof` and `sim downtime`, which both compare two releases.
 
 #include <algorithm>
-#include <chrono>
 #include <filesystem>
 #include <fstream>
 #include <iostream>
 
 #include "engine/base/release.hpp"
 #include "engine/state/features.hpp"
+#include "sim/cli/commands.hpp"
+#include "sim/cli/shared.hpp"
 #include "sim/run/scenario_file.hpp"
 #include "sim/scenario/scalars.hpp"
+#include "sim/tools/downtime/report.hpp"
 #include "sim/tools/upgrade_proof/report.hpp"
 #include "sim/tools/upgrade_proof/schemas.hpp"
 #include "sim/world/releases/releases.hpp"
@@ -17,7 +19,7 @@
 namespace drover::sim {
 namespace {
 
-constexpr SeedRange default_seeds{1, 3};
+constexpr SeedRange default_seeds{1, 3}, default_scripts{1, 20};
 constexpr std::uint64_t seeds_max = 1000;
 
 Result<void> keep(const std::vector<ProofCase>& cases, const std::string& folder) {
@@ -34,13 +36,35 @@ Result<void> keep(const std::vector<ProofCase>& cases, const std::string& folder
     return {};
 }
 
-int refuse(const Error& error) {
-    std::cerr << "sim upgrade-proof: " << error.message << "\n";
-    return exit_usage;
+bool keep_scripts(const downtime::Comparison& comparison, SeedRange seeds,
+                  const std::string& folder) {
+    std::error_code ignored;  // the first write reports it
+    std::filesystem::create_directories(folder, ignored);
+    for (std::uint64_t done = 0; done <= seeds.last - seeds.first; ++done) {
+        const auto script = downtime::draw_script(seeds.first + done, comparison.level());
+        for (const std::string& release : {comparison.from, comparison.to}) {
+            const auto file = std::filesystem::path{folder} / downtime::file_name(script, release);
+            if (!write_file(file.string(), downtime::scenario_text(script, release))) return false;
+        }
+    }
+    return true;
 }
 
-}  // namespace
+int refuse(const Error& error, const char* command = "upgrade-proof") {
+std::cerr << "sim " << command << ": " << error.message << "\n";
+return exit_usage;
+}
 
+void compare_downtime(downtime::Comparison& comparison, SeedRange seeds) {
+    Pace pace;
+    const std::uint64_t count = seeds.last - seeds.first + 1;
+    for (std::uint64_t done = 0; done < count; ++done) {
+        if (pace.is_due()) std::cerr << "downtime: " << done << " of " << count << " scripts\n";
+        comparison.add_seed(seeds.first + done);
+    }
+}
+
+// Reads OLD, NEW and --like.
 Result<Proof> read_releases(const Arguments& arguments) {
     const auto named = [](const std::string& release) {
         return release == own_release ? std::string{"HEAD"} : release;
@@ -70,6 +94,24 @@ Result<void> find_engines(const Proof& proof) {
             return tl::unexpected{found.error()};
     }
     return {};
+}
+
+}  // namespace
+
+int downtime_command(const Arguments& arguments) {
+    const auto releases = read_releases(arguments);
+    if (!releases) return refuse(releases.error(), "downtime");
+    const auto seeds = read_proof_seeds(arguments.seeds, default_scripts);
+    if (!seeds) return refuse(seeds.error(), "downtime");
+    if (auto found = find_engines(*releases); !found) return refuse(found.error(), "downtime");
+    downtime::Comparison comparison{releases->from, releases->to};
+    if (!arguments.keep.empty() && !keep_scripts(comparison, *seeds, arguments.keep))
+        return exit_usage;
+    compare_downtime(comparison, *seeds);
+    std::cout << (arguments.json
+                      ? schema::print_json(downtime::report_json(comparison), true) + "\n"
+                      : downtime::report_text(comparison, arguments.verbose));
+    return exit_code(row_of(comparison).verdict);
 }
 
 int prove_upgrade(const Arguments& arguments) {

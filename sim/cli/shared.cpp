@@ -27,23 +27,8 @@ std::optional<SeedRange> bounded(const SeedRange& range) {
 }  // namespace
 
 int exit_code(Class verdict) {
-    switch (verdict) {
-        case Class::pass:
-            return 0;
-        case Class::safety:
-            return 10;
-        case Class::liveness:
-            return 11;
-        case Class::vacuous:
-            return 12;
-        case Class::nondeterministic:
-            return 13;
-        case Class::budget:
-            return 14;
-        case Class::crash:
-            return 15;
-    }
-    return exit_usage;
+const auto found = std::ranges::find(exit_codes, std::optional{verdict}, &ExitCode::verdict);
+return found != exit_codes.end() ? found->code : exit_usage;
 }
 
 std::string seconds(Duration time) {
