@@ -1,6 +1,7 @@
 #include "sim/scenario/suggestion.hpp"
 
 #include "engine/base/near.hpp"
+#include "engine/base/strings.hpp"
 
 namespace drover::sim {
 
@@ -9,9 +10,7 @@ std::string suggest(std::string_view word, const std::vector<std::string>& known
     if (known.empty()) return {};
     word = word.substr(0, 60);
     if (const auto meant = closest(word, known)) return "; did you mean \"" + *meant + "\"?";
-    std::string list;
-    for (const auto& one : known) list += (list.empty() ? "" : ", ") + one;
-    return "; " + std::string{heading} + ": " + list;
+    return "; " + std::string{heading} + ": " + joined(known, ", ");
 }
 
 }  // namespace drover::sim

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "engine/base/release.hpp"
+#include "engine/views/causes/words.hpp"
 #include "sim/scenario/scalars.hpp"
 
 namespace drover::sim {
@@ -58,12 +59,6 @@ tl::unexpected<Error> invalid_target(std::string_view text, const std::string& r
                 "target \"" + std::string{text.substr(0, 80)} + "\": " + remedy);
 }
 
-std::string list_forms() {
-    std::string list;
-    for (const auto& one : target_forms) list += (list.empty() ? "" : ", ") + std::string{one.form};
-    return list;
-}
-
 // Without a number, "follower" selects one server, and "nodes" selects all nodes (0).
 std::uint32_t number_if_none_is_written(Selector::Kind kind) {
     using Kind = Selector::Kind;
@@ -97,7 +92,7 @@ Result<Selector> parse_selector(std::string_view text) {
         selector.number = static_cast<std::uint32_t>(*number);
         return selector;
     }
-    return invalid_target(text, "write one of " + list_forms());
+    return invalid_target(text, "write one of " + views::listed(target_forms, &TargetForm::form));
 }
 
 }  // namespace drover::sim

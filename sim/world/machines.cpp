@@ -9,6 +9,7 @@
 #include "engine/schema/value.pb.h"
 #include "engine/state/features.hpp"
 #include "sim/scenario/import/imported_state.hpp"
+#include "sim/scenario/task_environment.hpp"
 #include "sim/world/world.hpp"
 
 namespace drover::sim {
@@ -16,11 +17,6 @@ namespace {
 
 constexpr std::uint32_t core_mhz = 1000;
 
-void set_pair(schema::Node& node, const std::string& key, const std::string& value) {
-    auto* const pair = node.add_attributes();
-    pair->set_key(key);
-    pair->set_value(value);
-}
 
 std::string slot_address(std::uint32_t slot) {
     return "0000:" + std::to_string(10 + slot) + ":00.0";
@@ -78,14 +74,14 @@ void add_cores(schema::Node& node, const NodeClass& nodes) {
              slot += nodes.memory_nodes) {
             addresses += (addresses.empty() ? "" : ",") + slot_address(slot);
         }
-        set_pair(node, "unique.numa.node" + std::to_string(i) + ".devices", addresses);
+        set_pair(*node.add_attributes(), "unique.numa.node" + std::to_string(i) + ".devices", addresses);
     }
 }
 
 void add_bridge(schema::Node& node) {
     node.mutable_node_resources()->add_node_networks()->set_mode("bridge");
     for (const std::string plugin : {"bridge", "firewall", "host-local", "loopback", "portmap"})
-        set_pair(node, "plugins.cni.version." + plugin, "1.1.1");
+        set_pair(*node.add_attributes(), "plugins.cni.version." + plugin, "1.1.1");
 }
 
 // What job files expect an operator to have installed on the nodes.
@@ -228,16 +224,12 @@ std::shared_ptr<const schema::Node> make_node(const Scenario& scenario, const No
     node->set_datacenter(nodes.datacenter);
     node->set_node_pool(nodes.pool);
     node->set_node_class(nodes.kind);
-    if (nodes.racks > 0) {
-        auto* const rack = node->add_meta();
-        rack->set_key("rack");
-        rack->set_value(rack_name(of_class % nodes.racks + 1));
-    }
+    if (nodes.racks > 0) set_pair(*node->add_meta(), "rack", rack_name(of_class % nodes.racks + 1));
     node->set_scheduling_eligibility("eligible");
     node->set_status("initializing");
-    set_pair(*node, "driver.mock_driver", "1");  // attributes are sorted by key
-    set_pair(*node, "kernel.name", "linux");
-    if (nodes.memory_nodes > 0) set_pair(*node, "nomad.version", "1.10.5");
+    set_pair(*node->add_attributes(), "driver.mock_driver", "1");  // attributes are sorted by key
+    set_pair(*node->add_attributes(), "kernel.name", "linux");
+    if (nodes.memory_nodes > 0) set_pair(*node->add_attributes(), "nomad.version", "1.10.5");
     auto* const driver = node->add_drivers();
     driver->set_name("mock_driver");
     driver->set_detected(true);
@@ -253,9 +245,7 @@ std::shared_ptr<const schema::Node> make_node(const Scenario& scenario, const No
     equip_for_job_files(*node, scenario, number);
     if (!nodes.attributes.empty()) schema::set_attributes(*node, nodes.attributes);
     for (const auto& [key, value] : nodes.meta) {
-        schema::StringPair& pair = *node->add_meta();
-        pair.set_key(key);
-        pair.set_value(value);
+        set_pair(*node->add_meta(), key, value);
     }
     return node;
 }

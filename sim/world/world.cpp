@@ -20,7 +20,7 @@
 #include "engine/state/rules/names.hpp"
 #include "engine/state/view.hpp"
 #include "sim/scenario/import/imported_state.hpp"
-#include "sim/world/job_revision.hpp"
+#include "sim/scenario/task_environment.hpp"
 #include "sim/world/machines.hpp"
 
 namespace drover::sim {

@@ -5,7 +5,7 @@
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/job.pb.h"
 #include "sim/model/jobs/updates.hpp"
-#include "sim/world/job_revision.hpp"
+#include "sim/scenario/task_environment.hpp"
 #include "sim/world/world.hpp"
 
 namespace drover::sim {

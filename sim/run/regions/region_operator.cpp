@@ -5,6 +5,7 @@
 #include "engine/base/duration.hpp"
 #include "sim/run/regions/gateway_host.hpp"
 #include "sim/run/regions/request_effects.hpp"
+#include "sim/scenario/task_environment.hpp"
 #include "sim/script/workloads/job_builder.hpp"
 
 namespace drover::sim {
@@ -190,9 +191,7 @@ void RegionOperator::fill_job_request(const RegionStep& step, schema::Request& r
               .job();
     *job.mutable_multiregion() = shared.multiregion;
     for (const auto& [key, value] : shared.meta) {
-        schema::StringPair& pair = *job.add_meta();
-        pair.set_key(key);
-        pair.set_value(value);
+        set_pair(*job.add_meta(), key, value);
     }
 }
 

@@ -11,6 +11,7 @@
 #include "sim/scenario/regions.hpp"
 #include "sim/scenario/scalars.hpp"
 #include "sim/scenario/suggestion.hpp"
+#include "sim/scenario/task_environment.hpp"
 
 namespace drover::sim {
 namespace {
@@ -141,9 +142,7 @@ SharedJob read_shared_job(const YAML::Node& node, const ClusterReaders& readers)
         region.set_node_pool(read_name(one, "pool").value_or(""));
         if (const auto value = read_name(one, "meta")) {
             job.meta = {{"owner", "all"}, {"site", "all"}};
-            schema::StringPair& pair = *region.add_meta();
-            pair.set_key("site");
-            pair.set_value(*value);
+            set_pair(*region.add_meta(), "site", *value);
         }
         one.finish();
     });

@@ -8,7 +8,6 @@
 #include "engine/schema/value.pb.h"
 #include "sim/scenario/reader/step_keys.hpp"
 #include "sim/scenario/task_environment.hpp"
-#include "sim/world/job_revision.hpp"
 #include "sim/world/nodes/node_templates.hpp"
 
 namespace drover::sim {

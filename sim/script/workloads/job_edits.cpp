@@ -8,6 +8,7 @@
 #include "engine/schema/request.pb.h"
 #include "engine/schema/task.pb.h"
 #include "engine/schema/value.pb.h"
+#include "sim/scenario/task_environment.hpp"
 
 namespace drover::sim {
 namespace {
@@ -40,9 +41,7 @@ void edit_group(schema::TaskGroup& group, const std::string& attribute, std::int
             ->add_dynamic_ports()
             ->set_label(text);
     if (attribute == "meta") {
-        schema::StringPair& pair = *group.add_meta();
-        pair.set_key("zone");
-        pair.set_value(text);
+        set_pair(*group.add_meta(), "zone", text);
     }
     if (attribute == "constraint") {
         schema::Constraint& constraint = *group.add_constraints();

@@ -6,7 +6,7 @@
 #include "engine/schema/job.pb.h"
 #include "engine/schema/request.pb.h"
 #include "sim/run/run.hpp"
-#include "sim/world/job_revision.hpp"
+#include "sim/scenario/task_environment.hpp"
 #include "sim/world/kernel/current_run.hpp"
 #include "sim/world/world.hpp"
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/base/strings.hpp"
 #include "engine/state/features.hpp"
 
 namespace drover::sim::downtime {
@@ -148,10 +149,7 @@ std::string summary_text(const Comparison& comparison) {
         text += "| " + std::string{wording.meaning} + " | " + std::string{wording.key} + " | " +
                 std::to_string(comparison.count(reason)) + " |\n";
     }
-    std::string topics;
-    for (const std::string& one : not_judged(comparison))
-        topics += (topics.empty() ? "" : "; ") + one;
-    return text + "\nNot judged: " + topics + ".\n";
+    return text + "\nNot judged: " + joined(not_judged(comparison), "; ") + ".\n";
 }
 
 std::string report_text(const Comparison& comparison, bool lists_all) {

@@ -4,6 +4,7 @@
 #include <array>
 #include <set>
 
+#include "engine/base/strings.hpp"
 #include "engine/state/rows.hpp"
 #include "engine/views/diagnosis.hpp"
 #include "engine/views/waits/wait_kinds.hpp"
@@ -167,8 +168,7 @@ WaitingState waiting_state_of(const World& world, const ServerProcess& server,
         if (found.nodes.size() < waiting_nodes_max && std::ranges::count(found.nodes, node) == 0)
             found.nodes.push_back(node);
     }
-    for (const std::string& one : descriptions)
-        found.description += (found.description.empty() ? "" : "; ") + one;
+    found.description = joined(descriptions, "; ");
     return found;
 }
 

@@ -4,7 +4,6 @@
 #include <fstream>
 
 #include "sim/scenario/task_environment.hpp"
-#include "sim/world/job_revision.hpp"
 
 namespace drover::sim {
 namespace {
