@@ -36,6 +36,11 @@ DrawnJob draw_job(Drawer& draw, const DrawnCluster& cluster, std::uint64_t numbe
     return drawn;
 }
 
+// Returns an item of `load` for a job that no row of the features changes.
+std::string fixed_job(Drawer& draw, std::string_view pattern) {
+return "  - job:\n" + indented("may_wait: true;hcl: |", 6) + indented(draw.text(pattern), 8);
+}
+
 }  // namespace
 
 std::vector<DrawnJob> draw_jobs(Drawer draw, const DrawnCluster& cluster) {
@@ -61,10 +66,9 @@ std::string draw_csi_jobs(Drawer draw) {
     define_job_blocks(draw);
     draw.define("restart",
                 "restart {;attempts = 10;delay = '1s';interval = '30s';mode = 'delay';}");
-    const std::string start = "  - job:\n" + indented("may_wait: true;hcl: |", 6);
     draw.define("plugin", "<files|disks|disks|lax|lax|forgetful|forgetful>");
-    const std::string yaml = start + indented(draw.text(plugin), 8);
-    return yaml + start + indented(draw.text(writer), 8);
+    const std::string yaml = fixed_job(draw, plugin);
+    return yaml + fixed_job(draw, writer);
 }
 
 std::string draw_singleton(Drawer draw) {
@@ -76,7 +80,7 @@ std::string draw_singleton(Drawer draw) {
         "task 'store' {;<@slow>;lifecycle {;hook = 'prestart';sidecar = true;};}>;};}";
     define_job_blocks(draw);
     draw.define("slow", "<@helper>;kill_timeout = '30s'");
-    return "  - job:\n" + indented("may_wait: true;hcl: |", 6) + indented(draw.text(job), 8);
+    return fixed_job(draw, job);
 }
 
 std::string draw_quota_rivals(Drawer draw) {
@@ -96,9 +100,8 @@ std::string draw_quota_rivals(Drawer draw) {
                 "update {;min_healthy_time = '1s';healthy_deadline = '15s';"
                 "progress_deadline = '20s';auto_revert = <true|false|false>;"
                 "<25%canary = <1|2>;auto_promote = true>;}");
-    const std::string start = "  - job:\n" + indented("may_wait: true;hcl: |", 6);
-    const std::string yaml = start + indented(draw.text(major), 8);
-    return yaml + start + indented(draw.text(minor), 8);
+    const std::string yaml = fixed_job(draw, major);
+    return yaml + fixed_job(draw, minor);
 }
 
 std::string draw_trio(Drawer draw) {
@@ -109,7 +112,7 @@ std::string draw_trio(Drawer draw) {
         "task 'app' {;<@helper>;};};}";
     define_job_blocks(draw);
     draw.define("health", "min_healthy_time = '<1..4>s';healthy_deadline = '30s'");
-    return "  - job:\n" + indented("may_wait: true;hcl: |", 6) + indented(draw.text(job), 8);
+    return fixed_job(draw, job);
 }
 
 }  // namespace drover::sim

@@ -7,49 +7,37 @@
 #include "sim/world/world.hpp"
 
 namespace drover::sim {
+namespace {
+
+constexpr std::pair<Family, std::string_view> family_patterns[]{
+{Family::clock_jump, "<jump|jump|jump|strobe>-clock, target: <@machine>, by: "
+                   "<|-><24h|24h|<1..600>s>, for: <@time>"},
+{Family::clock_drift, "drift-clock, target: <@machine>, ppm: <|-><100..20000>, for: <@time>"},
+{Family::suspend, "<suspend|pause>, target: <@machine>, for: <@time>"},
+{Family::torn, "tear-write, target: <@server>, restart: <@time>"},
+{Family::rot, "<rot|rot|fail-read>, target: <@server>, restart: <@time>"},
+{Family::misdirect, "misdirect, target: <@server>, restart: <@time>"},
+{Family::lost_write, "lose-write, target: <@server>, restart: <@time>"},
+{Family::fsync_lie, "fsync-lie, target: <@server>, for: <@time>"},
+{Family::wipe, "wipe, target: <@server>, restart: <@time>"},
+{Family::disk_swap, "swap-disks, target: <@server>, restart: <@time>"},
+{Family::disk_rollback, "rollback-disk, target: <@server>, for: <@time>"},
+{Family::disk_stall, "stall-disk, target: <@machine>, for: <@time><50%, delay: <10..900>ms>"},
+{Family::server_disk_full, "fill-disk, target: <@server>, for: <@time>"},
+{Family::filter, "<drop|hold>, messages: <@message>, <from|to>: <@server>, for: <@time>"},
+{Family::replay, "replay, from: <@server>, delay: uniform(0s..<1..30>s), for: <@time>"},
+{Family::clog, "<clog, target: <@machine>|swizzle, target: servers>, for: <@time>"},
+{Family::bandwidth, "limit-rate, from: <@machine>, bytes: <2..200>k, for: <@time>"},
+{Family::partial_partition, "partition, shape: <ring|bridge>, target: servers, for: <@time>"},
+};
+
+}  // namespace
 
 std::string_view step_pattern(Family family) {
-    switch (family) {
-        case Family::clock_jump:
-            return "<jump|jump|jump|strobe>-clock, target: <@machine>, by: "
-                   "<|-><24h|24h|<1..600>s>, for: <@time>";
-        case Family::clock_drift:
-            return "drift-clock, target: <@machine>, ppm: <|-><100..20000>, for: <@time>";
-        case Family::suspend:
-            return "<suspend|pause>, target: <@machine>, for: <@time>";
-        case Family::torn:
-            return "tear-write, target: <@server>, restart: <@time>";
-        case Family::rot:
-            return "<rot|rot|fail-read>, target: <@server>, restart: <@time>";
-        case Family::misdirect:
-            return "misdirect, target: <@server>, restart: <@time>";
-        case Family::lost_write:
-            return "lose-write, target: <@server>, restart: <@time>";
-        case Family::fsync_lie:
-            return "fsync-lie, target: <@server>, for: <@time>";
-        case Family::wipe:
-            return "wipe, target: <@server>, restart: <@time>";
-        case Family::disk_swap:
-            return "swap-disks, target: <@server>, restart: <@time>";
-        case Family::disk_rollback:
-            return "rollback-disk, target: <@server>, for: <@time>";
-        case Family::disk_stall:
-            return "stall-disk, target: <@machine>, for: <@time><50%, delay: <10..900>ms>";
-        case Family::server_disk_full:
-            return "fill-disk, target: <@server>, for: <@time>";
-        case Family::filter:
-            return "<drop|hold>, messages: <@message>, <from|to>: <@server>, for: <@time>";
-        case Family::replay:
-            return "replay, from: <@server>, delay: uniform(0s..<1..30>s), for: <@time>";
-        case Family::clog:
-            return "<clog, target: <@machine>|swizzle, target: servers>, for: <@time>";
-        case Family::bandwidth:
-            return "limit-rate, from: <@machine>, bytes: <2..200>k, for: <@time>";
-        case Family::partial_partition:
-            return "partition, shape: <ring|bridge>, target: servers, for: <@time>";
-        default:
-            return {};
-    }
+for (const auto& [one, pattern] : family_patterns) {
+if (one == family) return pattern;
+}
+return {};
 }
 
 void SwarmFaults::strike_with_step(World& world, Family family, Duration lasting) {

@@ -71,48 +71,34 @@ std::set<std::uint32_t> select_servers(const World& world, const ServerRoles& ro
     }
 }
 
-std::set<std::uint32_t> select_nodes(const World& world, const ServerRoles& roles,
-                                     const Selector& selector, Prng& prng) {
-    using Kind = Selector::Kind;
-    std::set<std::uint32_t> chosen;
-    if (selector.kind == Kind::node && selector.number <= world.nodes.size())
-        chosen.insert(selector.number - 1);
-    if (selector.kind == Kind::random_node && !world.nodes.empty()) {
-        chosen.insert(static_cast<std::uint32_t>(prng.below(world.nodes.size())));
-    }
-    if (selector.kind == Kind::nodes) {
-        for (std::uint32_t node = 0; node < world.nodes.size(); ++node) {
-            if (!selector.pool.empty() && world.nodes[node].pool() != selector.pool) continue;
-            if (selector.number != 0 && chosen.size() == selector.number) break;
-            chosen.insert(node);
-        }
-    }
-    if (selector.kind == Kind::datacenter || selector.kind == Kind::site ||
-        selector.kind == Kind::rack) {
-        for (std::uint32_t node = 0; node < world.nodes.size(); ++node) {
-            const NodeProcess& one = world.nodes[node];
-            const std::string& place = selector.kind == Kind::rack ? one.rack() : one.datacenter();
-            if (place == selector.place) chosen.insert(node);
-        }
-    }
-    if (selector.kind == Kind::named_node) {
-        for (std::uint32_t node = 0; node < world.nodes.size(); ++node) {
-            if (world.nodes[node].name() == selector.place) chosen.insert(node);
-        }
-    }
-    if (selector.kind != Kind::holder) return chosen;
-    if (roles.view == nullptr) return chosen;
-    const auto job = roles.view->job(world.key_of(selector.job));
-    if (!job) return chosen;
-    const std::string name =
-        "." + job->task_groups(0).name() + "[" + std::to_string(selector.number) + "]";
-    for (const auto& row : roles.view->allocations_of(world.key_of(selector.job))) {
-        if (row->terminal() || !row->body.name().ends_with(name)) continue;
-        for (std::uint32_t node = 0; node < world.nodes.size(); ++node) {
-            if (world.nodes[node].id() == row->node_id) chosen.insert(node);
-        }
-    }
-    return chosen;
+// Returns the ids of the nodes that hold the allocation of a `holder` selector.
+std::set<Uuid> holder_nodes(const World& world, const ServerRoles& roles, const Selector& selector) {
+const auto job = roles.view != nullptr ? roles.view->job(world.key_of(selector.job)) : nullptr;
+if (!job) return {};
+const std::string name = "." + job->task_groups(0).name() + "[" + std::to_string(selector.number) + "]";
+std::set<Uuid> ids;
+for (const auto& row : roles.view->allocations_of(world.key_of(selector.job))) {
+if (!row->terminal() && row->body.name().ends_with(name)) ids.insert(row->node_id);
+}
+return ids;
+}
+
+std::set<std::uint32_t> select_nodes(const World& world, const ServerRoles& roles, const Selector& selector, Prng& prng) {
+using enum Selector::Kind;
+const Selector::Kind kind = selector.kind;
+if (kind == node && selector.number <= world.nodes.size()) return {selector.number - 1};
+if (kind == random_node && !world.nodes.empty()) return {static_cast<std::uint32_t>(prng.below(world.nodes.size()))};
+const auto holders = kind == holder ? holder_nodes(world, roles, selector) : std::set<Uuid>{};
+std::set<std::uint32_t> chosen;
+for (const NodeProcess& one : world.nodes) {
+const bool has_room = selector.number == 0 || chosen.size() < selector.number;
+if ((kind == nodes && has_room && (selector.pool.empty() || one.pool() == selector.pool)) ||
+((kind == datacenter || kind == site) && one.datacenter() == selector.place) ||
+(kind == rack && one.rack() == selector.place) ||
+(kind == named_node && one.name() == selector.place) || holders.contains(one.id()))
+chosen.insert(one.number());
+}
+return chosen;
 }
 
 }  // namespace

@@ -32,8 +32,7 @@ Duration api_deadline(const Step& step) {
 void drain_node(Invocation& call) {
     call.world.part<Drains>().wish(call.world, call.number(),
                                    {true, api_deadline(call.step), call.step[ignore_system_key]});
-    if (!call.step.lasting) return;
-    call.world.after(*call.step.lasting, [node = call.number()](World& later) {
+    call.undo_later( [node = call.number()](World& later) {
         later.part<Drains>().wish(later, node, {});
     });
 }
@@ -41,8 +40,7 @@ void drain_node(Invocation& call) {
 template <bool is_eligible>
 void set_eligibility(Invocation& call) {
     call.world.part<Rollouts>().wish_eligibility(call.world, call.number(), is_eligible);
-    if (!call.step.lasting) return;
-    call.world.after(*call.step.lasting, [node = call.number()](World& later) {
+    call.undo_later( [node = call.number()](World& later) {
         later.part<Rollouts>().wish_eligibility(later, node, true);
     });
 }
@@ -55,8 +53,7 @@ void drain_real_node(Invocation& call, RealCluster& real) {
     const schema::JsonValue::Object spec{{"Deadline", api_deadline(call.step).count()},
                                          {"IgnoreSystemJobs", call.step[ignore_system_key]}};
     real.enqueue(node_call(call, "/drain", {{"DrainSpec", spec}}), "node.drained");
-    if (!call.step.lasting) return;
-    call.world.after(*call.step.lasting,
+    call.undo_later(
                      [&real, undo = node_call(call, "/drain", {{"MarkEligible", true}})](World&) {
                          real.enqueue(undo, "node.undrained");
                      });
@@ -68,8 +65,7 @@ void set_real_eligibility(Invocation& call, RealCluster& real) {
     if (is_eligible) return real.enqueue(admit, "node.eligible");
     real.enqueue(node_call(call, "/eligibility", {{"Eligibility", "ineligible"}}),
                  "node.ineligible");
-    if (!call.step.lasting) return;
-    call.world.after(*call.step.lasting,
+    call.undo_later(
                      [&real, admit](World&) { real.enqueue(admit, "node.eligible"); });
 }
 

@@ -86,8 +86,7 @@ void report_as_lost(Invocation& call) {
 
 void remove_server(Invocation& call) {
     call.world.part<Members>().remove(call.world, call.machine);
-    if (!call.step.lasting) return;
-    call.world.after(*call.step.lasting, [server = call.machine](World& later) {
+    call.undo_later( [server = call.machine](World& later) {
         later.part<Members>().add_for_good(later, server);
     });
 }

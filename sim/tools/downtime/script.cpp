@@ -6,6 +6,7 @@
 #include "engine/base/duration.hpp"
 #include "engine/base/prng.hpp"
 #include "engine/state/features.hpp"
+#include "sim/script/draw/job_features.hpp"
 
 namespace drover::sim::downtime {
 namespace {
@@ -127,46 +128,25 @@ std::string number_line(const std::string& key, std::uint64_t number) {
     return key + " = " + std::to_string(number);
 }
 
-using Lines = std::vector<std::string>;
-
-void add_block(Lines& outer, const std::string& head, const Lines& inner) {
-    outer.push_back(head + " {");
-    for (const std::string& line : inner) outer.push_back("  " + line);
-    outer.emplace_back("}");
+// The blocks have the one-line notation of indented().
+std::string task_block(const std::string& name, const std::string& own, std::uint64_t attempts) {
+const std::string hook = name == "main" ? "" : "lifecycle {;hook = '" + name + "';};";
+return "task '" + name + "' {;" + own + "driver = 'exec';" + hook + "resources {;cpu = 20;memory = 32;};restart {;" + number_line("attempts", attempts) + ";" + time_line("interval", 1h) + ";" + time_line("delay", 1s) + ";mode = 'delay';};};";
 }
 
-void add_task(Lines& group, const std::string& name, Lines task, std::uint64_t attempts) {
-    task.emplace_back("driver = \"exec\"");
-    if (name != "main") add_block(task, "lifecycle", {"hook = \"" + name + "\""});
-    add_block(task, "resources", {"cpu = 20", "memory = 32"});
-    add_block(task, "restart",
-              {number_line("attempts", attempts), time_line("interval", 1h), time_line("delay", 1s),
-               "mode = \"delay\""});
-    add_block(group, "task \"" + name + "\"", task);
-}
-
-Lines job_file(const Job& job) {
-    constexpr std::uint64_t many_attempts = 20;
-    Lines pace{number_line("max_parallel", job.max_parallel),
-               time_line("min_healthy_time", min_healthy_time)};
-    if (job.max_surge > 0) pace.push_back(number_line("max_surge", job.max_surge));
-    Lines group{number_line("count", job.first_count),
-                time_line("shutdown_delay", job.shutdown_delay)};
-    add_block(group, "migrate", pace);
-    if (job.canary > 0)
-        pace.insert(pace.end(), {number_line("canary", job.canary), "auto_promote = true"});
-    pace.push_back(time_line("progress_deadline", never));  // it must cover the kill_timeout
-    add_block(group, "update", pace);
-    add_block(group, "service", {"name = \"" + job.id + "\"", "provider = \"nomad\""});
-    Lines main{time_line("kill_timeout", job.kill_timeout)};
-    add_block(main, "env", {"SIM_STOP_NS = " + std::to_string(job.stop_time.count())});
-    add_task(group, "main", main, many_attempts);
-    if (job.prestart != 0s) add_task(group, "prestart", {}, many_attempts);
-    if (job.poststop != 0s) add_task(group, "poststop", {}, poststop_attempts);
-    Lines groups, file;
-    add_block(groups, "group \"group\"", group);
-    add_block(file, "job \"" + job.id + "\"", groups);
-    return file;
+std::string job_block(const Job& job) {
+constexpr std::uint64_t many_attempts = 20;
+std::string pace = number_line("max_parallel", job.max_parallel) + ";" + time_line("min_healthy_time", min_healthy_time) + ";";
+if (job.max_surge > 0) pace += number_line("max_surge", job.max_surge) + ";";
+std::string group = number_line("count", job.first_count) + ";" + time_line("shutdown_delay", job.shutdown_delay) + ";migrate {;" + pace + "};";
+if (job.canary > 0) pace += number_line("canary", job.canary) + ";auto_promote = true;";
+pace += time_line("progress_deadline", never);  // it must cover the kill_timeout
+group += "update {;" + pace + ";};service {;name = '" + job.id + "';provider = 'nomad';};";
+const std::string main = time_line("kill_timeout", job.kill_timeout) + ";env {;SIM_STOP_NS = " + std::to_string(job.stop_time.count()) + ";};";
+group += task_block("main", main, many_attempts);
+if (job.prestart != 0s) group += task_block("prestart", "", many_attempts);
+if (job.poststop != 0s) group += task_block("poststop", "", poststop_attempts);
+return "job '" + job.id + "' {;group 'group' {;" + group + "};}";
 }
 
 std::string load_text(const Job& job) {
@@ -178,9 +158,7 @@ std::string load_text(const Job& job) {
         text += "        - {name: poststop, run_for: " + text_of(job.poststop) +
                 (job.does_poststop_fail ? ", exit_code: 1}\n" : "}\n");
     }
-    text += "      hcl: |\n";
-    for (const std::string& line : job_file(job)) text += "        " + line + "\n";
-    return text;
+    return text + "      hcl: |\n" + indented(job_block(job), 8);
 }
 
 }  // namespace
