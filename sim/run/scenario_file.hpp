@@ -22,6 +22,9 @@ struct ScenarioFile {
 // scenarios/NAME.yaml is missing and exactly one sub-folder has that name, this returns its file.
 [[nodiscard]] std::filesystem::path find_scenario_file(const std::filesystem::path& file);
 
+// Validates the jobs under `load` with the same rules that the servers use. An error message begins
+// with the file, line and column of the job.
+[[nodiscard]] Result<void> check_jobs(const Scenario& scenario);
 // An error message names the file and, where it applies, the line and column.
 [[nodiscard]] Result<ScenarioFile> read_scenario_file(const std::string& file);
 

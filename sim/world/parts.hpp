@@ -58,12 +58,7 @@ public:
     void for_each(Visit visit) {
         for (const Entry& entry : entries_) visit(*entry.part);
     }
-    template <class Visit>
-    void for_each_observer(Visit visit) {
-        for (const std::size_t position : observers_)
-            visit(static_cast<Observer&>(*entries_[position].part));
-    }
-    // It may pass over those that do not override the hook of this type.
+    // It visits only observers, and may pass over those that do not override the hook of this type.
     template <class Hook, class Visit>
     void for_each_observer_of(Visit visit) {
         const std::size_t hook = type_number<Hook>();

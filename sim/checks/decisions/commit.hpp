@@ -56,7 +56,13 @@ struct Commit {
             world.fail(check, std::string{subject} + " " + std::string{violation} + ", at index " +
                                   std::to_string(after.applied_index()));
     }
-    // Calls `visit` with the row before and after the entry. One of them may be null.
+    // Returns require() for several rules of one check about one subject.
+[[nodiscard]] auto rules_for(CheckName check, std::string subject) const {
+return [this, check, subject = std::move(subject)](bool holds, std::string_view violation) {
+require(check, holds, subject, violation);
+};
+}
+// Calls `visit` with the row before and after the entry. One of them may be null.
     template <class Kind, class Visit>
     void for_each_change(Visit visit) const {
         using Pointer = typename Kind::Pointer;

@@ -58,9 +58,7 @@ void check_evaluation_changes(const Commit& commit) {
         if (!now) return;
         const std::string subject =
             "the " + now->triggered_by() + " evaluation of job " + now->job_id();
-        const auto require = [&](bool holds, const char* violation) {
-            commit.require("records", holds, subject, violation);
-        };
+        const auto require = commit.rules_for("records", subject);
         require(has_word("pending complete", now->status()) ||
                     (has_word("blocked failed canceled", now->status()) &&
                      !now->status_description().empty()),

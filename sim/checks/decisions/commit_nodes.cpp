@@ -11,9 +11,7 @@ namespace drover::sim {
 namespace {
 
 void check_drain(const Commit& commit, const schema::Node& was, const schema::Node& now) {
-    const auto require = [&](bool holds, const char* violation) {
-        commit.require("drained", holds, now.name(), violation);
-    };
+    const auto require = commit.rules_for("drained", now.name());
     const schema::NodeDrainChange& change = commit.entry.change_node_drain();
     const bool is_eligible = now.scheduling_eligibility() == "eligible";
     if (was.has_drain_strategy() || now.has_drain_strategy()) {
@@ -68,9 +66,7 @@ void check_missed_heartbeat(const Commit& commit, const schema::Node& now) {
 
 // `node status` shows an event for each drain and each missed heartbeat.
 void check_node_history(const Commit& commit, const schema::Node& was, const schema::Node& now) {
-    const auto require = [&](bool holds, const char* violation) {
-        commit.require("records", holds, now.name(), violation);
-    };
+    const auto require = commit.rules_for("records", now.name());
     const bool has_new_status = was.status() != now.status();
     const auto seconds = std::chrono::floor<std::chrono::seconds>(Duration{commit.entry.wall_ns()});
     if (has_new_status || !commit.entry.has_change_node_status())

@@ -29,9 +29,7 @@ void check_keyring(const Commit& commit, const schema::RootKeyChange& change) {
 
 void check_host_volume(const Commit& commit, const schema::HostVolume* was,
                        const schema::HostVolume& now) {
-    const auto require = [&](bool holds, const char* violation) {
-        commit.require("volumes", holds, "volume " + now.name(), violation);
-    };
+    const auto require = commit.rules_for("volumes", "volume " + now.name());
     if (now.state() != "ready")
         return require(!now.state_description().empty(), "does not say why it is not ready");
     require(!now.host_path().empty(), "is ready without a path");
@@ -69,10 +67,7 @@ void check_csi_result(const Commit& commit, const schema::CsiOperation& operatio
     // A listing over several nodes puts a position before the token, and may warn of a node.
     result.mutable_next_token()->erase(0, result.next_token().find('/') + 1);
     result.clear_warning();
-    const auto require = [&](bool holds, const char* violation) {
-        commit.require("volumes", holds, Request::Kind_Name(kind) + " of volume " + asked.id(),
-                       violation);
-    };
+    const auto require = commit.rules_for("volumes", Request::Kind_Name(kind) + " of volume " + asked.id());
     require(asked.secrets().empty(), "keeps its secrets after its end");
     const auto volume = commit.after.find<state::CsiVolumes>(state::CsiVolumes::key(asked));
     if (!result.error().empty()) return;

@@ -12,9 +12,7 @@ bool has_hold(const state::StateView& view) {
 }
 
 void check_no_decision(const Commit& commit) {
-    const auto require = [&](bool holds, const char* violation) {
-        commit.require("held", holds, "the held cluster", violation);
-    };
+    const auto require = commit.rules_for("held", "the held cluster");
     commit.for_each_change<state::Allocations>([&](const auto& was, const auto& now) {
         require(!commit.is_automatic(), "changes an allocation");
         require(!was || !now || now->body.restart_granted() <= was->body.restart_granted(),

@@ -16,9 +16,6 @@ void CompletionChecker::check(World& world, const state::StateView& view,
     const bool is_below_level = view.feature_level() < state::report_order_level;
     if (std::exchange(was_below_level_, is_below_level)) checked_after_ = view.applied_index();
     if (is_below_level) return;
-    for (std::size_t i = nodes_.size(); i < world.nodes.size(); ++i) {
-        nodes_.emplace(world.nodes[i].id(), i);
-    }
     for (const Uuid& id : changed) {
         const auto row = view.allocation(id);
         if (!row || (row->job->type() != "batch" && row->job->type() != "sysbatch")) continue;
@@ -28,7 +25,7 @@ void CompletionChecker::check(World& world, const state::StateView& view,
         if (row->client_status != state::ClientStatus::complete) continue;
         if (row->server_terminal() || row->body.create_index() <= checked_after_) continue;
         world.judge("complete");
-        const NodeProcess& node = world.nodes[nodes_.at(row->node_id)];
+        const NodeProcess& node = world.node_with_id(row->node_id);
         if (node.tasks.has_exited_with_zero(id)) continue;
         const bool is_imported = row->body.create_index() <= world.imported_index();
         if (limits_.contains(id) &&

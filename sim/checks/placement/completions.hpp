@@ -22,7 +22,6 @@ public:
 private:
     bool was_below_level_{};             // true if the previous view was below feature level 4
     std::uint64_t checked_after_{};      // only allocations created after this index are checked
-    std::map<Uuid, std::size_t> nodes_;  // maps a node's id to its position in World::nodes
     // The shortest max_run_duration of each allocation, because its node may miss an update.
     std::map<Uuid, Duration> limits_;
 };

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <sstream>
 
-#include "sim/run/job_check.hpp"
 #include "sim/run/scenario_file.hpp"
 #include "sim/scenario/scalars.hpp"
 #include "sim/world/kernel/trace.hpp"

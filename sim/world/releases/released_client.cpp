@@ -380,61 +380,47 @@ std::optional<client::Effect> task_effect_of(const wire::ClientEffect& effect) {
     }
 }
 
-void take(const wire::ClientEffect& effect, std::vector<client::Effect>& effects) {
+std::optional<client::Effect> effect_of(const wire::ClientEffect& effect) {
     using Kind = wire::ClientEffect;
     switch (effect.kind_case()) {
         case Kind::kSendRequest:
-            effects.emplace_back(client::SendRequest{
+            return client::SendRequest{
                 client::Ticket{effect.send_request().ticket()},
-                std::make_shared<const schema::Request>(effect.send_request().request())});
-            break;
+                std::make_shared<const schema::Request>(effect.send_request().request())};
         case Kind::kWriteState:
-            effects.emplace_back(write_of(effect.write_state()));
-            break;
+            return write_of(effect.write_state());
         case Kind::kBuildAllocationDirectory:
-            effects.emplace_back(ground_of(effect.build_allocation_directory()));
-            break;
+            return ground_of(effect.build_allocation_directory());
         case Kind::kDestroyAllocationDirectory:
-            effects.emplace_back(
-                client::DestroyGround{state::to_uuid(effect.destroy_allocation_directory())});
-            break;
+            return client::DestroyGround{state::to_uuid(effect.destroy_allocation_directory())};
         case Kind::kFetchData:
-            effects.emplace_back(client::FetchData{state::to_uuid(effect.fetch_data().allocation()),
+            return client::FetchData{state::to_uuid(effect.fetch_data().allocation()),
                                                    state::to_uuid(effect.fetch_data().previous()),
-                                                   state::to_uuid(effect.fetch_data().node())});
-            break;
+                                                   state::to_uuid(effect.fetch_data().node())};
         case Kind::kAbandonData:
-            effects.emplace_back(client::AbandonData{state::to_uuid(effect.abandon_data())});
-            break;
+            return client::AbandonData{state::to_uuid(effect.abandon_data())};
         case Kind::kEndNetwork:
-            effects.emplace_back(client::EndNetwork{state::to_uuid(effect.end_network())});
-            break;
+            return client::EndNetwork{state::to_uuid(effect.end_network())};
         case Kind::kStartTask:
-            effects.emplace_back(start_of(effect.start_task()));
-            break;
+            return start_of(effect.start_task());
         case Kind::kRecoverTask:
-            effects.emplace_back(client::RecoverTask{
+            return client::RecoverTask{
                 key_of(effect.recover_task().key()), handle_of(effect.recover_task().handle()),
-                std::make_shared<const schema::Task>(effect.recover_task().task())});
-            break;
+                std::make_shared<const schema::Task>(effect.recover_task().task())};
         case Kind::kStopTask:
-            effects.emplace_back(client::StopTask{
+            return client::StopTask{
                 key_of(effect.stop_task().key()), handle_of(effect.stop_task().handle()),
-                effect.stop_task().signal(), Duration{effect.stop_task().kill_timeout()}});
-            break;
+                effect.stop_task().signal(), Duration{effect.stop_task().kill_timeout()}};
         case Kind::kDestroyTask:
-            effects.emplace_back(client::DestroyTask{key_of(effect.destroy_task().key()),
-                                                     handle_of(effect.destroy_task().handle())});
-            break;
+            return client::DestroyTask{key_of(effect.destroy_task().key()),
+                                                     handle_of(effect.destroy_task().handle())};
         case Kind::kReport:
-            effects.emplace_back(client::Report{
-                static_cast<client::Severity>(effect.report().severity()), effect.report().text()});
-            break;
+            return client::Report{
+                static_cast<client::Severity>(effect.report().severity()), effect.report().text()};
         case Kind::kRunProbe:
-            effects.emplace_back(probe_of(effect.run_probe()));
-            break;
+            return probe_of(effect.run_probe());
         default:
-            if (auto other = task_effect_of(effect)) effects.push_back(std::move(*other));
+            return task_effect_of(effect);
     }
 }
 
@@ -469,7 +455,9 @@ void ReleasedClient::step(Instant now, WallTime wall, const std::vector<client::
     wire_inputs.set_wall(wall.value());
     for (const auto& input : inputs) fill(*wire_inputs.add_client(), input);
     EngineStep step{engine_, wire_inputs};
-    for (const auto& effect : step.effects().client()) take(effect, effects);
+    for (const auto& effect : step.effects().client()) {
+if (auto known = effect_of(effect)) effects.push_back(std::move(*known));
+}
 }
 
 std::vector<client::AllocationSummary> ReleasedClient::allocations() const {

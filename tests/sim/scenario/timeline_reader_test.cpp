@@ -2,7 +2,6 @@
 // errors name a remedy.
 #include <gtest/gtest.h>
 
-#include "sim/run/job_check.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/scenario_file.hpp"
 
