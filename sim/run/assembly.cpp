@@ -37,6 +37,7 @@
 #include "sim/script/workloads/variable_locks.hpp"
 #include "sim/script/workloads/variables.hpp"
 #include "sim/script/workloads/volume_operators.hpp"
+#include "sim/script/workloads/waits/interference.hpp"
 #include "sim/script/workloads/waits/wait_operator.hpp"
 #include "sim/script/workloads/workload.hpp"
 #include "sim/world/external/simulated_storage.hpp"
@@ -84,7 +85,8 @@ World make_world(const Scenario& scenario, std::uint64_t seed, Trace trace, Back
     parts.add(MachineResources{});
     parts.add(SingleInstances{});
     parts.add(WaitChecker{});
-    parts.add(WaitOperator{root});
+    parts.add(Interference{});
+parts.add(WaitOperator{root});
     if (scenario.cluster.knobs.snapshot_interval) parts.add(ScheduledSnapshots{root});
     // The narrator reads whole tables, which would take too long in a large world.
     if (trace.is_written() && !scenario.large) parts.add(Narrator{write_note_to_trace});

@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "engine/base/time.hpp"
@@ -116,5 +117,14 @@ struct ClientLoad {
     Duration older_than{std::chrono::minutes{1}};       // of the waits that a wait-operator ends
     bool operator==(const ClientLoad&) const = default;
 };
+
+// Returns one entry for each client of this kind.
+[[nodiscard]] inline std::vector<ClientLoad> clients_of(const std::vector<ClientLoad>& loads, std::string_view kind) {
+std::vector<ClientLoad> clients;
+for (const ClientLoad& load : loads) {
+if (load.kind == kind) clients.insert(clients.end(), load.count, load);
+}
+return clients;
+}
 
 }  // namespace drover::sim

@@ -31,10 +31,8 @@ std::optional<std::uint64_t> total_incarnations(const World& world) {
 }  // namespace
 
 TokenHolders::TokenHolders(const Scenario& scenario, const Prng& root) {
-    for (const ClientLoad& load : scenario.clients) {
-        for (std::uint32_t i = 0; load.kind == "token-holder" && i < load.count; ++i)
-            holders_.push_back({load.interval, root.stream("token holder", holders_.size())});
-    }
+    for (const ClientLoad& load : clients_of(scenario.clients, "token-holder"))
+holders_.push_back({load.interval, root.stream("token holder", holders_.size())});
 }
 
 void TokenHolders::start(World& world) {

@@ -35,13 +35,9 @@ schema::CsiVolume csi_volume_with_all_modes(const schema::Job& job, const std::s
 }  // namespace
 
 CsiOperators::CsiOperators(const Scenario& scenario, const Prng& root)
-    : prng_{root.stream("csi operators")} {
-    for (const ClientLoad& load : scenario.clients) {
-        if (load.kind == "csi-operator")
-            intervals_.insert(intervals_.end(), load.count, load.interval);
-    }
+    : prng_{root.stream("csi operators")}, clients_{clients_of(scenario.clients, "csi-operator")} {
     for (const JobLoad& load : scenario.jobs) {
-        if (!load.spec || intervals_.empty()) continue;
+        if (!load.spec || clients_.empty()) continue;
         for (const schema::TaskGroup& group : load.spec->task_groups()) {
             for (const std::string& id : volume_names_of(group))
                 wanted_.push_back(csi_volume_with_all_modes(*load.spec, id));
@@ -53,9 +49,8 @@ CsiOperators::CsiOperators(const Scenario& scenario, const Prng& root)
 }
 
 void CsiOperators::start(World& world) {
-    for (const Duration interval : intervals_)
-        world.after(interval,
-                    [interval](World& later) { later.part<CsiOperators>().act(later, interval); });
+    for (const ClientLoad& client : clients_)
+world.after(client.interval, [interval = client.interval](World& later) { later.part<CsiOperators>().act(later, interval); });
 }
 
 void CsiOperators::act(World& world, Duration interval) {

@@ -23,7 +23,7 @@ private:
     void send(World& world, const schema::CsiRequest& request);
 
     Prng prng_;
-    std::vector<Duration> intervals_;  // one for each client
+    std::vector<ClientLoad> clients_;
     std::vector<schema::CsiVolume> wanted_;
     std::vector<std::string> plugins_;
     std::uint64_t requests_{}, turns_{};

@@ -12,9 +12,7 @@
 namespace drover::sim {
 namespace {
 
-constexpr std::array watched_lists{schema::Query::kListJobs, schema::Query::kListNodes,
-                                   schema::Query::kListAllocations, schema::Query::kListEvaluations,
-                                   schema::Query::kListDeployments};
+constexpr std::array watched_lists{"list_jobs", "list_nodes", "list_allocations", "list_evaluations", "list_deployments"};
 constexpr Duration wait = std::chrono::seconds{10};
 constexpr Duration request_timeout = std::chrono::seconds{20};
 constexpr Duration wake_within = std::chrono::seconds{1};
@@ -44,15 +42,10 @@ server::ResponsePtr with_known_rows(const server::ResponsePtr& response,
     return whole;
 }
 
-std::string query_field_name(schema::Query::KindCase list) {
-    return std::string{
-        schema::Query::descriptor()->FindFieldByNumber(static_cast<int>(list))->name()};
-}
 
-schema::Query query_for(schema::Query::KindCase list) {
-    schema::Query query;
-    const auto* const field =
-        schema::Query::descriptor()->FindFieldByNumber(static_cast<int>(list));
+schema::Query query_for(const char* list) {
+schema::Query query;
+const auto* const field = schema::Query::descriptor()->FindFieldByName(list);
     (void)query.GetReflection()->MutableMessage(&query, field);
     return query;
 }
@@ -61,15 +54,12 @@ schema::Query query_for(schema::Query::KindCase list) {
 
 ListReaders::ListReaders(const Scenario& scenario, const Prng& root)
     : histories_(watched_lists.size()) {
-    for (const ClientLoad& load : scenario.clients) {
-        if (load.kind != "watcher") continue;
-        for (std::uint32_t i = 0; i < load.count; ++i) {
+    for (const ClientLoad& load : clients_of(scenario.clients, "watcher")) {
             const std::size_t number = readers_.size();
             readers_.push_back({number % watched_lists.size(),
                                 number / watched_lists.size() % 2 == 0, load.interval,
                                 root.stream("reader", number)});
-        }
-    }
+}
 }
 
 void ListReaders::start(World& world) {
@@ -118,7 +108,7 @@ void ListReaders::on_response(World& world, std::size_t reader, std::uint64_t ne
         histories_[one.list].record(index, content_of(*one.last_response), newest_before);
     world.judge("readers");
     if (!wrong.empty()) {
-        world.fail("readers", query_field_name(watched_lists[one.list]) + " by server " +
+        world.fail("readers", std::string{watched_lists[one.list]} + " by server " +
                                   std::to_string(one.server + 1) + ": " + wrong);
     }
     world.marks.add("list.read");
@@ -143,7 +133,7 @@ void ListReaders::check(World& world) {
         if (world.now() - *one.overdue_since < wake_within) continue;
         world.fail("readers", "server " + std::to_string(one.server + 1) +
                                   " does not wake the blocking query " +
-                                  query_field_name(watched_lists[one.list]) +
+                                  watched_lists[one.list] +
                                   " that waits at index " + std::to_string(one.index));
     }
 }

@@ -36,10 +36,8 @@ void check_grantor(World& world, const ServerProcess& server, raft::Term term,
 }  // namespace
 
 LockHolders::LockHolders(const Scenario& scenario, const Prng& root) {
-    for (const ClientLoad& load : scenario.clients) {
-        for (std::uint32_t i = 0; load.kind == "lock-holder" && i < load.count; ++i)
-            holders_.push_back({load.interval, root.stream("lock holder", holders_.size())});
-    }
+    for (const ClientLoad& load : clients_of(scenario.clients, "lock-holder"))
+holders_.push_back({load.interval, root.stream("lock holder", holders_.size())});
 }
 
 void LockHolders::start(World& world) {

@@ -66,24 +66,20 @@ void check_planned_writers(World& world, const state::StateView& view,
 }  // namespace
 
 VolumeOperators::VolumeOperators(const Scenario& scenario, const Prng& root)
-    : prng_{root.stream("volume operators")} {
-    for (const ClientLoad& load : scenario.clients) {
-        if (load.kind == "volume-operator")
-            intervals_.insert(intervals_.end(), load.count, load.interval);
-    }
+    : prng_{root.stream("volume operators")}, clients_{clients_of(scenario.clients, "volume-operator")} {
     for (const JobLoad& load : scenario.jobs) {
-        if (!load.spec || intervals_.empty()) continue;
+        if (!load.spec || clients_.empty()) continue;
         for (const schema::TaskGroup& group : load.spec->task_groups()) {
             for (const std::string& name : volume_names_of(group))
                 wanted_.push_back(volume_with_all_modes(*load.spec, name));
         }
     }
-    if (wanted_.empty() && !intervals_.empty())
+    if (wanted_.empty() && !clients_.empty())
         wanted_.push_back(volume_with_all_modes({}, "unused"));
 }
 
 void VolumeOperators::start(World& world) {
-    for (const Duration interval : intervals_) act_later(world, interval);
+    for (const ClientLoad& client : clients_) act_later(world, client.interval);
 }
 
 void VolumeOperators::act_later(World& world, Duration interval) {
@@ -136,7 +132,7 @@ schema::Request VolumeOperators::draw_request(const state::StateView& view) {
 }
 
 void VolumeOperators::poll(World& world) {
-    if (intervals_.empty() || world.most_advanced() == nullptr) return;
+    if (clients_.empty() || world.most_advanced() == nullptr) return;
     const state::StateView view = world.most_advanced()->view();
     if (std::exchange(checked_index_, view.applied_index()) == view.applied_index()) return;
     for (const auto& claim : view.tables().of<state::VolumeClaims>().all())

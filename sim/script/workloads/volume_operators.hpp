@@ -25,7 +25,7 @@ private:
     [[nodiscard]] schema::Request draw_request(const state::StateView& view);
 
     Prng prng_;
-    std::vector<Duration> intervals_;  // one for each client
+    std::vector<ClientLoad> clients_;
     std::vector<schema::HostVolume> wanted_;
     std::uint64_t checked_index_{};
 };

@@ -42,7 +42,7 @@ std::optional<std::string> job_changed_by(const World& world, const schema::Requ
 
 }  // namespace
 
-void Interference::note_step(const World& world, const Step& step,
+void Interference::step_performed(World& world, const Step& step,
                              std::optional<std::uint32_t> machine) {
     if (step.verb->impact == Impact::task_pause) tasks_paused_at_ = world.now();
     if (step.verb->impact != Impact::slowdown) return;
@@ -50,21 +50,20 @@ void Interference::note_step(const World& world, const Step& step,
     until = std::max(until, world.now() + step.lasting.value_or(world.scenario.phases.chaos));
 }
 
-void Interference::note_swarm_fault(const World& world) {
+void Interference::swarm_struck(World& world, const std::string&) {
     Instant& until = slowed_until_[std::nullopt];
     until = std::max(until, world.now() + world.scenario.swarm.stability_max);
 }
 
-void Interference::note_request(const World& world, std::uint64_t id,
-                                const schema::Request& request, std::uint64_t sender) {
-    auto job = job_changed_by(world, request);
+void Interference::request_sent(World& world, std::uint64_t id, std::optional<std::uint32_t> from, std::uint32_t, const schema::Request& request) {
+auto job = from ? std::nullopt : job_changed_by(world, request);
     if (!job) return;
     while (!changes_.empty() && changes_.begin()->second.ended_at < world.now() - change_memory)
         changes_.erase(changes_.begin());
-    changes_[id] = {std::move(*job), sender};
+    changes_[id] = {std::move(*job), sender_};
 }
 
-void Interference::note_answer(const World& world, std::uint64_t id) {
+void Interference::request_closed(World& world, std::uint64_t id, const schema::Response*) {
     if (const auto change = changes_.find(id); change != changes_.end())
         change->second.ended_at = world.now();
 }

@@ -5,6 +5,7 @@
 
 #include "engine/state/features.hpp"
 #include "engine/views/diagnosis.hpp"
+#include "sim/script/workloads/waits/interference.hpp"
 #include "sim/script/workloads/workload.hpp"
 #include "sim/world/world.hpp"
 
@@ -74,24 +75,6 @@ void WaitOperator::start(World& world) {
         if (load.kind == "wait-operator")
             survey(world, load.interval / load.count, load.older_than);
     }
-}
-
-void WaitOperator::step_performed(World& world, const Step& step,
-                                  std::optional<std::uint32_t> machine) {
-    interference_.note_step(world, step, machine);
-}
-
-void WaitOperator::swarm_struck(World& world, const std::string&) {
-    interference_.note_swarm_fault(world);
-}
-
-void WaitOperator::request_sent(World& world, std::uint64_t id, std::optional<std::uint32_t> from,
-                                std::uint32_t, const schema::Request& request) {
-    if (!from) interference_.note_request(world, id, request, sender_);
-}
-
-void WaitOperator::request_closed(World& world, std::uint64_t id, const schema::Response*) {
-    interference_.note_answer(world, id);
 }
 
 std::string WaitOperator::unfinished() const {
@@ -189,14 +172,14 @@ void WaitOperator::send_next(World& world, std::uint64_t number) {
         return send_later(world, number);
     }
     call->request.set_request_id(id.raw());
-    sender_ = number;
+    world.part<Interference>().set_sender(number);
     world.requests.ask(
         world, std::nullopt, leader->number(),
         std::make_shared<const schema::Request>(std::move(call->request)), command_timeout,
         [number, prepares = call->is_preparation](World& later, const Answer& answer) {
             later.part<WaitOperator>().take_answer(later, number, answer, prepares);
         });
-    sender_ = 0;
+    world.part<Interference>().set_sender(0);
 }
 
 // An agent that ends gives no answer. The operator then runs the command again at the deadline.
@@ -235,8 +218,8 @@ void WaitOperator::take_answer(World& world, std::uint64_t number, const Answer&
     if (!remedy.commands.empty()) send_later(world, number);
 }
 
-bool WaitOperator::is_hindered(const World& world, const Remedy& remedy) const {
-    if (interference_.hinders_leader(world)) return true;
+bool WaitOperator::is_hindered(const World& world, const Remedy& remedy) {
+    if (world.part<Interference>().hinders_leader(world)) return true;
     const auto& settings = world.leader()->view().scheduler_configuration();
     if (settings && (settings->held() || settings->pause_eval_broker()) &&
         remedy.wait.kind() != "scheduler")
@@ -244,7 +227,7 @@ bool WaitOperator::is_hindered(const World& world, const Remedy& remedy) const {
     const std::array nodes{state::to_uuid(remedy.wait.node_id()),
                            state::to_uuid(remedy.wait.holder_node_id())};
     return remedy.needs_nodes && std::ranges::any_of(nodes, [&](const Uuid& node) {
-               return node != remedy.switched_off && interference_.hinders_node(world, node);
+               return node != remedy.switched_off && world.part<Interference>().hinders_node(world, node);
            });
 }
 
@@ -269,7 +252,7 @@ bool WaitOperator::judge(World& world, std::uint64_t number, Remedy& remedy) {
     const bool is_half_done =
         remedy.commands.size() < shell_commands(remedy.wait.command())->size();
     if (remedy.refusal && is_half_done && !remedy.was_repeated &&
-        !interference_.has_crossed(number, remedy.wait.job_id(), remedy.run_at))
+        !world.part<Interference>().has_crossed(number, remedy.wait.job_id(), remedy.run_at))
         world.fail("remedy", "the second half of `" + remedy.wait.command() +
                                  "` is refused: " + *remedy.refusal);
     return remedy.commands.empty() || remedy.refusal || remedy.asks_node;
@@ -279,7 +262,7 @@ bool WaitOperator::judge_lasting(World& world, std::uint64_t number, Remedy& rem
                                  const schema::Wait& now) {
     if (world.now() < remedy.deadline) return false;
     const bool counts_nodes = now.kind() == "capacity" || now.kind() == "quota";
-    const bool is_overtaken = interference_.has_crossed(number, now.job_id(), remedy.run_at) ||
+    const bool is_overtaken = world.part<Interference>().has_crossed(number, now.job_id(), remedy.run_at) ||
                               (remedy.refusal && remedy.was_repeated) ||
                               (counts_nodes && world.leader()->view().table_index(
                                                    state::Table::nodes) != remedy.nodes_index);

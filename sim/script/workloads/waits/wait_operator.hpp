@@ -11,7 +11,6 @@
 #include "engine/base/prng.hpp"
 #include "engine/schema/wait.pb.h"
 #include "sim/script/workloads/waits/commands.hpp"
-#include "sim/script/workloads/waits/interference.hpp"
 #include "sim/world/network/requests.hpp"
 #include "sim/world/observer.hpp"
 
@@ -26,12 +25,6 @@ public:
 
     void start(World& world) override;
     void poll(World& world) override;
-    void step_performed(World& world, const Step& step,
-                        std::optional<std::uint32_t> machine) override;
-    void swarm_struck(World& world, const std::string& step) override;
-    void request_sent(World& world, std::uint64_t id, std::optional<std::uint32_t> from,
-                      std::uint32_t server, const schema::Request& request) override;
-    void request_closed(World& world, std::uint64_t id, const schema::Response* response) override;
 
     // Runs the command of the oldest wait of this job and kind; an empty text matches any.
     // Returns false if there is no such wait.
@@ -59,15 +52,14 @@ private:
     void send_later(World& world, std::uint64_t number);
     void ask_node(World& world, std::uint64_t number, const CommandCall::ResumedTask& resumed);
     void take_answer(World& world, std::uint64_t number, const Answer& answer, bool is_preparation);
-    [[nodiscard]] bool is_hindered(const World& world, const Remedy& remedy) const;
+    [[nodiscard]] static bool is_hindered(const World& world, const Remedy& remedy);
     // Returns true if the operator is done with this try.
     bool judge(World& world, std::uint64_t number, Remedy& remedy);
     bool judge_lasting(World& world, std::uint64_t number, Remedy& remedy, const schema::Wait& now);
 
     Prng prng_;
-    Interference interference_;
     std::map<std::uint64_t, Remedy> open_;
-    std::uint64_t last_number_{}, sender_{};
+    std::uint64_t last_number_{};
     std::map<std::string, Instant> first_seen_;  // by ID, the waits that a client will end
     Instant chaos_seen_at_{};
     std::uint64_t surveyed_index_{};
