@@ -24,6 +24,11 @@ std::optional<SeedRange> bounded(const SeedRange& range) {
     return std::nullopt;
 }
 
+void print_warnings(const Scenario& scenario) {
+    for (const std::string& warning : scenario.warnings)
+        std::cerr << scenario.file << ": warning: " << escaped_for_terminal(warning) << "\n";
+}
+
 }  // namespace
 
 int exit_code(Class verdict) {
@@ -90,11 +95,6 @@ std::optional<SeedRange> seeds_for(const Scenario& scenario, const Arguments& ar
     if (scenario.seeds) return bounded(*scenario.seeds);
     const std::uint64_t seed = scenario.seed.value_or(1);
     return SeedRange{seed, seed};
-}
-
-void print_warnings(const Scenario& scenario) {
-    for (const std::string& warning : scenario.warnings)
-        std::cerr << scenario.file << ": warning: " << escaped_for_terminal(warning) << "\n";
 }
 
 void print_failure(const Scenario& scenario, const RunReport& failure) {

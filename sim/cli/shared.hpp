@@ -42,7 +42,6 @@ int usage_error(const std::string& message);
 // Writes to the file of -o, or to standard output.
 [[nodiscard]] bool write_output(const Arguments& arguments, std::string_view text);
 
-void print_warnings(const Scenario& scenario);
 void print_failure(const Scenario& scenario, const RunReport& failure);
 [[nodiscard]] Progress progress_reporter(const std::string& name);
 

@@ -80,8 +80,7 @@ void Narrator::machine_changed(World& world, std::uint32_t machine) {
 void Narrator::follow_partitions(const World& world) {
     const auto is_cut_off = [&](Endpoint machine) {
         return std::ranges::any_of(world.servers, [&](const ServerProcess& server) {
-            return world.network.cut(machine, server.number()) ||
-                   world.network.cut(server.number(), machine);
+            return world.network.cut_either_way(machine, server.number());
         });
     };
     std::erase_if(partitions_, [&](const auto& one) { return !is_cut_off(one.first); });

@@ -6,6 +6,7 @@
 
 #include "engine/base/strings.hpp"
 #include "engine/state/rows.hpp"
+#include "engine/state/rules/group_index.hpp"
 #include "engine/views/diagnosis.hpp"
 #include "engine/views/waits/wait_kinds.hpp"
 #include "sim/script/workloads/waits/wait_operator.hpp"
@@ -34,8 +35,7 @@ public:
           node_{view_.node(row.node_id)},
           machine_{world.node_with_id(row.node_id)} {
         const Endpoint self = world.endpoint_of_node(machine_.number());
-        is_reachable_ = machine_.agent_runs() && !world.network.cut(self, server.number()) &&
-                        !world.network.cut(server.number(), self);
+        is_reachable_ = machine_.agent_runs() && !world.network.cut_either_way(self, server.number());
         for (const auto& attachment : view_.tables().of<state::CsiAttachments>().all()) {
             for (const schema::CsiClaim& claim : attachment->claims()) {
                 if (claim.alloc_id() == row.id.raw()) add_claim(*attachment, claim);
@@ -110,10 +110,8 @@ private:
                (deployment->status() == "running" || deployment->status() == "paused");
     }
     [[nodiscard]] const schema::TaskGroup& group() const {
-        const auto& groups = row_.job->task_groups();
-        const auto found =
-            std::ranges::find(groups, row_.body.task_group(), &schema::TaskGroup::name);
-        return found != groups.end() ? *found : schema::TaskGroup::default_instance();
+        const schema::TaskGroup* const found = state::indexed_group(row_.job, row_.body.task_group());
+return found != nullptr ? *found : schema::TaskGroup::default_instance();
     }
 
     const state::StateView& view_;

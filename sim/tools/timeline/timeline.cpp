@@ -67,42 +67,19 @@ std::vector<NoteId> by_importance(const std::vector<RunNote>& notes) {
 
 }  // namespace
 
-// Counts events by lane, kind and interval. The interval doubles whenever there are too many
-// counters.
-class TimelineWriter::FoldedEvents {
-public:
-    void add(const RunNote& note) {
-        const std::string kind =
-            note.kind >= RunNote::Kind::message
-                ? note.text
-                : std::string{note_kind_names[static_cast<std::size_t>(note.kind)]};
-        const auto slot = note.at.time_since_epoch() / interval_;
-        ++counts_[{lane_of(note.machine), kind, slot}];
-        if (counts_.size() <= fold_cells_max || slot == 0) return;
-        interval_ *= 2;
-        for (const auto& [key, count] : std::exchange(counts_, {}))
-            counts_[{std::get<0>(key), std::get<1>(key), std::get<2>(key) / 2}] += count;
-    }
-
-    [[nodiscard]] schema::JsonValue json() const {
-        JsonList cells;
-        for (const auto& [key, count] : counts_)
-            cells.emplace_back(
-                JsonList{std::get<0>(key), std::get<1>(key), std::get<2>(key), count});
-        return schema::JsonValue::Object{{"interval", microseconds_of(interval_)},
-                                         {"cells", cells}};
-    }
-
-private:
-    Duration interval_{std::chrono::seconds{1}};
-    std::map<std::tuple<std::int64_t, std::string, std::int64_t>, std::int64_t> counts_;
-};
-
-TimelineWriter::TimelineWriter() : folded_{std::make_unique<FoldedEvents>()} {}
-TimelineWriter::~TimelineWriter() = default;
+// The interval doubles whenever there are too many counters.
+void TimelineWriter::fold(const RunNote& note) {
+const std::string kind = note.kind >= RunNote::Kind::message ? note.text : std::string{note_kind_names[static_cast<std::size_t>(note.kind)]};
+const auto slot = note.at.time_since_epoch() / interval_;
+++folded_[{lane_of(note.machine), kind, slot}];
+if (folded_.size() <= fold_cells_max || slot == 0) return;
+interval_ *= 2;
+for (const auto& [key, count] : std::exchange(folded_, {}))
+folded_[{std::get<0>(key), std::get<1>(key), std::get<2>(key) / 2}] += count;
+}
 
 void TimelineWriter::add(RunNote note) {
-    if (note.kind == RunNote::Kind::routine) return folded_->add(note);
+    if (note.kind == RunNote::Kind::routine) return fold(note);
     notes_.push_back(std::move(note));
 }
 
@@ -113,14 +90,17 @@ std::string TimelineWriter::finish(const std::string& name, std::optional<std::u
         if (rows.size() < note_bytes_max) {
             rows += (rows.empty() ? "" : ",\n") + note_json(id, notes_[id - 1]);
         } else {
-            folded_->add(notes_[id - 1]);
+            fold(notes_[id - 1]);
         }
     }
-    const schema::JsonValue::Object header{{"name", name},
+    JsonList cells;
+for (const auto& [key, count] : folded_) cells.emplace_back(JsonList{std::get<0>(key), std::get<1>(key), std::get<2>(key), count});
+const schema::JsonValue::Object folded{{"interval", microseconds_of(interval_)}, {"cells", cells}};
+const schema::JsonValue::Object header{{"name", name},
                                            {"seed", seed ? std::to_string(*seed) : ""},
                                            {"end", microseconds_of(end)},
                                            {"machines", JsonList(machines.begin(), machines.end())},
-                                           {"folded", folded_->json()}};
+                                           {"folded", folded}};
     constexpr std::string_view placeholder = "@RUN@";
     std::string html{timeline_template()};
     html.replace(html.find(placeholder), placeholder.size(),

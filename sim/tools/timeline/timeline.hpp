@@ -1,8 +1,10 @@
 // Runs a seed, and writes it as one self-contained HTML page.
 #pragma once
 
+#include <map>
 #include <string>
 #include <string_view>
+#include <tuple>
 
 #include "sim/run/narration/note.hpp"
 #include "sim/run/run.hpp"
@@ -22,8 +24,6 @@ struct TimelinePage {
 // Collects notes in the order of their time, and writes the page.
 class TimelineWriter {
 public:
-    TimelineWriter();
-    ~TimelineWriter();
 
     void add(RunNote note);
     // `machines` names the lanes.
@@ -31,9 +31,12 @@ public:
                                      Duration end, const std::vector<std::string>& machines);
 
 private:
-    class FoldedEvents;
+    void fold(const RunNote& note);
+
     std::vector<RunNote> notes_;
-    std::unique_ptr<FoldedEvents> folded_;
+    // The events that are only counted, by lane, kind and interval.
+std::map<std::tuple<std::int64_t, std::string, std::int64_t>, std::int64_t> folded_;
+Duration interval_{std::chrono::seconds{1}};
 };
 
 // The build generates this from the files in page/. The run's data replaces its "@RUN@".

@@ -19,9 +19,6 @@ std::string node_of(const ServerProcess& server) {
     return Uuid::from_raw(server.info().id())->text();
 }
 
-bool cut(const World& world, std::uint32_t one, std::uint32_t other) {
-    return world.network.cut(one, other) || world.network.cut(other, one);
-}
 
 }  // namespace
 
@@ -56,7 +53,7 @@ bool Connections::is_up(const World& world, const End& end) {
 void Connections::check_end(World& world, End& end, const End& other) {
     if (!end.open) return;
     if (!is_up(world, end)) return close(world, end);
-    const bool in_reach = !cut(world, end.server, other.server);
+    const bool in_reach = !world.network.cut_either_way( end.server, other.server);
     if (in_reach && is_up(world, other)) {
         end.silent_since.reset();
         return;
@@ -90,7 +87,7 @@ void Connections::dial(World& world, ServerProcess& server) {
         });
         if (is_up) continue;
         ServerProcess* const there = world.listener(place.address);
-        if (there == nullptr || cut(world, server.number(), there->number())) {
+        if (there == nullptr || world.network.cut_either_way( server.number(), there->number())) {
             server.book().dial_failed(world.now(server.number()), place, "no answer");
         } else if (node_of(*there) != place.node) {
             server.book().dial_failed(world.now(server.number()), place,
@@ -125,7 +122,7 @@ void Connections::discover_peers(World& world, ServerProcess& server) const {
     if (!server.book().has_unconnected_member()) return;
     for (const membership::PeerEndpoint& place : server.book().reached()) {
         ServerProcess* const there = world.listener(place.address);
-        if (there == nullptr || cut(world, server.number(), there->number())) continue;
+        if (there == nullptr || world.network.cut_either_way( server.number(), there->number())) continue;
         server.book().heard_of(there->book().members(world.now(there->number()), 0));
     }
 }

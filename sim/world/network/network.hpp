@@ -52,6 +52,9 @@ public:
 
     Arrivals send(Endpoint from, Endpoint to);
     [[nodiscard]] bool cut(Endpoint from, Endpoint to) const;
+    [[nodiscard]] bool cut_either_way(Endpoint one, Endpoint other) const {
+        return cut(one, other) || cut(other, one);
+    }
 
     using CutId = std::uint64_t;
     CutId add_cut(std::set<Endpoint> from, std::set<Endpoint> to, bool one_way);

@@ -129,8 +129,7 @@ void ServerKeys::reload(const World& world) {
 Result<void> ServerKeys::survey(const World& world) const {
     const bool all_have_file = std::ranges::all_of(world.servers, [&](const ServerProcess& other) {
         return other.runs() && other.keys().has_key_file() &&
-               !world.network.cut(server_, other.number()) &&
-               !world.network.cut(other.number(), server_);
+               !world.network.cut_either_way(server_, other.number());
     });
     return all_have_file ? Result<void>{} : fail(Errc::conflict, "a server may lack the key file");
 }

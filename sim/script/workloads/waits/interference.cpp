@@ -79,8 +79,7 @@ bool Interference::hinders_leader(const World& world) const {
     if (leader == nullptr || leader->paused(world.now())) return true;
     const auto is_in_touch = [&](const ServerProcess& other) {
         return other.runs() && !other.paused(world.now()) && !is_slowed(world, other.number()) &&
-               !world.network.cut(leader->number(), other.number()) &&
-               !world.network.cut(other.number(), leader->number());
+               !world.network.cut_either_way(leader->number(), other.number());
     };
     return !is_in_touch(*leader) ||
            2 * std::ranges::count_if(world.servers, is_in_touch) <= std::ssize(world.servers);
@@ -93,8 +92,7 @@ bool Interference::hinders_node(const World& world, const Uuid& node) const {
     const Endpoint self = world.endpoint_of_node(machine->number());
     const auto is_cut_off = [&](const ServerProcess& server) {
         return server.runs() &&
-               (server.paused(world.now()) || world.network.cut(self, server.number()) ||
-                world.network.cut(server.number(), self));
+               (server.paused(world.now()) || world.network.cut_either_way(self, server.number()));
     };
     return !machine->agent_runs() || world.now() < machine->resumes_at() ||
            is_slowed(world, self) || std::ranges::any_of(world.servers, is_cut_off);
