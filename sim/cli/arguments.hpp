@@ -37,18 +37,19 @@ inline constexpr int exit_usage = 2;
 inline constexpr int exit_proof = 10;  // an upgrade path or a what-if fails
 
 struct ExitCode {
-int code;
-std::optional<Class> verdict;
-std::string_view meaning;
+    int code;
+    std::optional<Class> verdict;
+    std::string_view meaning;
 };
 inline constexpr std::array exit_codes{
-ExitCode{0, Class::pass, "every run ended as its scenario expects"},
-ExitCode{exit_usage, std::nullopt, "an argument or a scenario is invalid"},
-ExitCode{10, Class::safety, "safety: something happened that must never happen"},
-ExitCode{11, Class::liveness, "liveness: something did not happen in time"},
-ExitCode{12, Class::vacuous, "vacuous: what the scenario asks for never happened, so the run proves nothing"},
-ExitCode{13, Class::nondeterministic, "two runs with the same seed differ"},
-ExitCode{14, Class::budget, "the run used up its budget"},
-ExitCode{15, Class::crash, "the engine crashed"}};
+    ExitCode{0, Class::pass, "every run ended as its scenario expects"},
+    ExitCode{exit_usage, std::nullopt, "an argument or a scenario is invalid"},
+    ExitCode{10, Class::safety, "safety: something happened that must never happen"},
+    ExitCode{11, Class::liveness, "liveness: something did not happen in time"},
+    ExitCode{12, Class::vacuous,
+             "vacuous: what the scenario asks for never happened, so the run proves nothing"},
+    ExitCode{13, Class::nondeterministic, "two runs with the same seed differ"},
+    ExitCode{14, Class::budget, "the run used up its budget"},
+    ExitCode{15, Class::crash, "the engine crashed"}};
 
 }  // namespace drover::sim

@@ -77,7 +77,8 @@ inline void describe_downtime(CLI::App& app, Arguments& arguments) {
 
 inline CLI::App& describe_single_run(CLI::App& app, Arguments& arguments, const char* name,
                                      const char* summary) {
-    CLI::App& command = describe_with_file(app, arguments, name, summary, "a scenario file (format sim/1)");
+    CLI::App& command =
+        describe_with_file(app, arguments, name, summary, "a scenario file (format sim/1)");
     command.add_option("--seed", arguments.seed, "the seed of the run, such as 7 or 0x5eed");
     describe_engines(command, arguments);
     return command;

@@ -51,8 +51,8 @@ bool keep_scripts(const downtime::Comparison& comparison, SeedRange seeds,
 }
 
 int refuse(const Error& error, const char* command = "upgrade-proof") {
-std::cerr << "sim " << command << ": " << error.message << "\n";
-return exit_usage;
+    std::cerr << "sim " << command << ": " << error.message << "\n";
+    return exit_usage;
 }
 
 void compare_downtime(downtime::Comparison& comparison, SeedRange seeds) {

@@ -32,8 +32,8 @@ void print_warnings(const Scenario& scenario) {
 }  // namespace
 
 int exit_code(Class verdict) {
-const auto found = std::ranges::find(exit_codes, std::optional{verdict}, &ExitCode::verdict);
-return found != exit_codes.end() ? found->code : exit_usage;
+    const auto found = std::ranges::find(exit_codes, std::optional{verdict}, &ExitCode::verdict);
+    return found != exit_codes.end() ? found->code : exit_usage;
 }
 
 std::string seconds(Duration time) {

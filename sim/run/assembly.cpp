@@ -86,7 +86,7 @@ World make_world(const Scenario& scenario, std::uint64_t seed, Trace trace, Back
     parts.add(SingleInstances{});
     parts.add(WaitChecker{});
     parts.add(Interference{});
-parts.add(WaitOperator{root});
+    parts.add(WaitOperator{root});
     if (scenario.cluster.knobs.snapshot_interval) parts.add(ScheduledSnapshots{root});
     // The narrator reads whole tables, which would take too long in a large world.
     if (trace.is_written() && !scenario.large) parts.add(Narrator{write_note_to_trace});

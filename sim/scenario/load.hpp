@@ -119,12 +119,13 @@ struct ClientLoad {
 };
 
 // Returns one entry for each client of this kind.
-[[nodiscard]] inline std::vector<ClientLoad> clients_of(const std::vector<ClientLoad>& loads, std::string_view kind) {
-std::vector<ClientLoad> clients;
-for (const ClientLoad& load : loads) {
-if (load.kind == kind) clients.insert(clients.end(), load.count, load);
-}
-return clients;
+[[nodiscard]] inline std::vector<ClientLoad> clients_of(const std::vector<ClientLoad>& loads,
+                                                        std::string_view kind) {
+    std::vector<ClientLoad> clients;
+    for (const ClientLoad& load : loads) {
+        if (load.kind == kind) clients.insert(clients.end(), load.count, load);
+    }
+    return clients;
 }
 
 }  // namespace drover::sim

@@ -14,14 +14,14 @@
 namespace drover::sim {
 
 inline void set_pair(schema::StringPair& pair, std::string_view key, std::string value) {
-pair.set_key(std::string{key});
-pair.set_value(std::move(value));
+    pair.set_key(std::string{key});
+    pair.set_value(std::move(value));
 }
 
 inline void set_variable(schema::Task& task, std::string_view name, std::string value) {
     auto& all = *task.mutable_env();
-const auto found = std::ranges::find(all, name, &schema::StringPair::key);
-set_pair(found == all.end() ? *all.Add() : *found, name, std::move(value));
+    const auto found = std::ranges::find(all, name, &schema::StringPair::key);
+    set_pair(found == all.end() ? *all.Add() : *found, name, std::move(value));
 }
 
 inline void set_variable(schema::Task& task, std::string_view name, std::int64_t value) {
@@ -46,12 +46,12 @@ inline constexpr std::string_view blocks_start_key = "SIM_BLOCKS_START";
 inline constexpr std::string_view revision_key = "REVISION";
 // Returns 0 if the job has no revision.
 [[nodiscard]] inline std::uint64_t revision_of(const schema::Job& job) {
-std::uint64_t revision = 0;
-for (const auto& pair : job.task_groups(0).tasks(0).env()) {
-if (pair.key() != revision_key) continue;
-std::from_chars(pair.value().data(), pair.value().data() + pair.value().size(), revision);
-}
-return revision;
+    std::uint64_t revision = 0;
+    for (const auto& pair : job.task_groups(0).tasks(0).env()) {
+        if (pair.key() != revision_key) continue;
+        std::from_chars(pair.value().data(), pair.value().data() + pair.value().size(), revision);
+    }
+    return revision;
 }
 
 }  // namespace drover::sim

@@ -17,7 +17,6 @@ namespace {
 
 constexpr std::uint32_t core_mhz = 1000;
 
-
 std::string slot_address(std::uint32_t slot) {
     return "0000:" + std::to_string(10 + slot) + ":00.0";
 }
@@ -74,7 +73,8 @@ void add_cores(schema::Node& node, const NodeClass& nodes) {
              slot += nodes.memory_nodes) {
             addresses += (addresses.empty() ? "" : ",") + slot_address(slot);
         }
-        set_pair(*node.add_attributes(), "unique.numa.node" + std::to_string(i) + ".devices", addresses);
+        set_pair(*node.add_attributes(), "unique.numa.node" + std::to_string(i) + ".devices",
+                 addresses);
     }
 }
 

@@ -16,7 +16,7 @@ constexpr std::size_t cached_stores_max = 8;
 
 // In a region, the gateway rewrites the users' requests before the servers see them.
 ResponseChecker::ResponseChecker(const Scenario& scenario)
-    : is_active_{has_tenants(scenario) && !scenario.is_region},
+    : is_active_{!clients_of(scenario.clients, "tenant").empty() && !scenario.is_region},
       has_acl_{always_has_acl(scenario)},
       applied_(scenario.cluster.servers) {}
 

@@ -57,12 +57,12 @@ struct Commit {
                                   std::to_string(after.applied_index()));
     }
     // Returns require() for several rules of one check about one subject.
-[[nodiscard]] auto rules_for(CheckName check, std::string subject) const {
-return [this, check, subject = std::move(subject)](bool holds, std::string_view violation) {
-require(check, holds, subject, violation);
-};
-}
-// Calls `visit` with the row before and after the entry. One of them may be null.
+    [[nodiscard]] auto rules_for(CheckName check, std::string subject) const {
+        return [this, check, subject = std::move(subject)](bool holds, std::string_view violation) {
+            require(check, holds, subject, violation);
+        };
+    }
+    // Calls `visit` with the row before and after the entry. One of them may be null.
     template <class Kind, class Visit>
     void for_each_change(Visit visit) const {
         using Pointer = typename Kind::Pointer;

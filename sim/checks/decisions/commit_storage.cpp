@@ -67,7 +67,8 @@ void check_csi_result(const Commit& commit, const schema::CsiOperation& operatio
     // A listing over several nodes puts a position before the token, and may warn of a node.
     result.mutable_next_token()->erase(0, result.next_token().find('/') + 1);
     result.clear_warning();
-    const auto require = commit.rules_for("volumes", Request::Kind_Name(kind) + " of volume " + asked.id());
+    const auto require =
+        commit.rules_for("volumes", Request::Kind_Name(kind) + " of volume " + asked.id());
     require(asked.secrets().empty(), "keeps its secrets after its end");
     const auto volume = commit.after.find<state::CsiVolumes>(state::CsiVolumes::key(asked));
     if (!result.error().empty()) return;

@@ -26,13 +26,8 @@ std::optional<raft::Entry> applied_entry(const ServerProcess& server,
 
 }  // namespace
 
-bool has_tenants(const Scenario& scenario) {
-    return std::ranges::any_of(scenario.clients,
-                               [](const auto& load) { return load.kind == "tenant"; });
-}
-
 CommittedStates::CommittedStates(const Scenario& scenario)
-    : is_always_active_{has_tenants(scenario) ||
+    : is_always_active_{!clients_of(scenario.clients, "tenant").empty() ||
                         (!scenario.large && has_step(scenario, Impact::restore))} {}
 
 void CommittedStates::server_stepped(World& world, const ServerProcess& server,

@@ -14,8 +14,6 @@ class Entry;
 
 namespace drover::sim {
 
-[[nodiscard]] bool has_tenants(const Scenario& scenario);
-
 class CommittedStates final : public Observer {
 public:
     explicit CommittedStates(const Scenario& scenario);

@@ -20,8 +20,8 @@ public:
     void check(World& world, const state::StateView& view, const std::vector<Uuid>& changed);
 
 private:
-    bool was_below_level_{};             // true if the previous view was below feature level 4
-    std::uint64_t checked_after_{};      // only allocations created after this index are checked
+    bool was_below_level_{};         // true if the previous view was below feature level 4
+    std::uint64_t checked_after_{};  // only allocations created after this index are checked
     // The shortest max_run_duration of each allocation, because its node may miss an update.
     std::map<Uuid, Duration> limits_;
 };

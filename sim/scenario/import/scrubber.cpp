@@ -47,7 +47,7 @@ void simplify(google::protobuf::RepeatedPtrField<schema::Service>& services) {
 void keep_dependencies(const schema::TaskGroup& group, const schema::Task& original,
                        schema::Task& copy) {
     const std::string names = joined(services_read_by(original, group), " ");
-if (!names.empty()) set_pair(*copy.add_meta(), dependencies_meta_key, names);
+    if (!names.empty()) set_pair(*copy.add_meta(), dependencies_meta_key, names);
 }
 
 // A snapshot does not say when a batch task ends, so the task keeps its resources. Future launches
@@ -95,7 +95,8 @@ state::JobPtr Scrubber::job(const state::JobPtr& original) {
         const std::int64_t variant = variant_of(original, group.name());
         for (schema::Task& task : *group.mutable_tasks()) {
             simplify(*task.mutable_services());
-            if (ends_soon(*job, task)) set_pair(*task.add_env(), "SIM_RUN_FOR_NS", std::to_string(short_run.count()));
+            if (ends_soon(*job, task))
+                set_pair(*task.add_env(), "SIM_RUN_FOR_NS", std::to_string(short_run.count()));
             set_pair(*task.add_env(), "SIM_VARIANT", std::to_string(variant));
         }
     }

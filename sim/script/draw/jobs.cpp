@@ -38,7 +38,7 @@ DrawnJob draw_job(Drawer& draw, const DrawnCluster& cluster, std::uint64_t numbe
 
 // Returns an item of `load` for a job that no row of the features changes.
 std::string fixed_job(Drawer& draw, std::string_view pattern) {
-return "  - job:\n" + indented("may_wait: true;hcl: |", 6) + indented(draw.text(pattern), 8);
+    return "  - job:\n" + indented("may_wait: true;hcl: |", 6) + indented(draw.text(pattern), 8);
 }
 
 }  // namespace

@@ -46,10 +46,10 @@ struct Invocation {
     }
 
     // Schedules the end of the step's effect, if the step has the key `for`.
-void undo_later(Action undo) const {
-if (step.lasting) world.after(*step.lasting, std::move(undo));
-}
-// These look up the step's job and its latest deployment. They skip the step if there is none.
+    void undo_later(Action undo) const {
+        if (step.lasting) world.after(*step.lasting, std::move(undo));
+    }
+    // These look up the step's job and its latest deployment. They skip the step if there is none.
     [[nodiscard]] state::JobPtr find_job() {
         state::JobPtr job = view != nullptr ? view->job(world.key_of(step[job_key])) : nullptr;
         is_skipped = !job;

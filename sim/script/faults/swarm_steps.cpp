@@ -10,34 +10,35 @@ namespace drover::sim {
 namespace {
 
 constexpr std::pair<Family, std::string_view> family_patterns[]{
-{Family::clock_jump, "<jump|jump|jump|strobe>-clock, target: <@machine>, by: "
-                   "<|-><24h|24h|<1..600>s>, for: <@time>"},
-{Family::clock_drift, "drift-clock, target: <@machine>, ppm: <|-><100..20000>, for: <@time>"},
-{Family::suspend, "<suspend|pause>, target: <@machine>, for: <@time>"},
-{Family::torn, "tear-write, target: <@server>, restart: <@time>"},
-{Family::rot, "<rot|rot|fail-read>, target: <@server>, restart: <@time>"},
-{Family::misdirect, "misdirect, target: <@server>, restart: <@time>"},
-{Family::lost_write, "lose-write, target: <@server>, restart: <@time>"},
-{Family::fsync_lie, "fsync-lie, target: <@server>, for: <@time>"},
-{Family::wipe, "wipe, target: <@server>, restart: <@time>"},
-{Family::disk_swap, "swap-disks, target: <@server>, restart: <@time>"},
-{Family::disk_rollback, "rollback-disk, target: <@server>, for: <@time>"},
-{Family::disk_stall, "stall-disk, target: <@machine>, for: <@time><50%, delay: <10..900>ms>"},
-{Family::server_disk_full, "fill-disk, target: <@server>, for: <@time>"},
-{Family::filter, "<drop|hold>, messages: <@message>, <from|to>: <@server>, for: <@time>"},
-{Family::replay, "replay, from: <@server>, delay: uniform(0s..<1..30>s), for: <@time>"},
-{Family::clog, "<clog, target: <@machine>|swizzle, target: servers>, for: <@time>"},
-{Family::bandwidth, "limit-rate, from: <@machine>, bytes: <2..200>k, for: <@time>"},
-{Family::partial_partition, "partition, shape: <ring|bridge>, target: servers, for: <@time>"},
+    {Family::clock_jump,
+     "<jump|jump|jump|strobe>-clock, target: <@machine>, by: "
+     "<|-><24h|24h|<1..600>s>, for: <@time>"},
+    {Family::clock_drift, "drift-clock, target: <@machine>, ppm: <|-><100..20000>, for: <@time>"},
+    {Family::suspend, "<suspend|pause>, target: <@machine>, for: <@time>"},
+    {Family::torn, "tear-write, target: <@server>, restart: <@time>"},
+    {Family::rot, "<rot|rot|fail-read>, target: <@server>, restart: <@time>"},
+    {Family::misdirect, "misdirect, target: <@server>, restart: <@time>"},
+    {Family::lost_write, "lose-write, target: <@server>, restart: <@time>"},
+    {Family::fsync_lie, "fsync-lie, target: <@server>, for: <@time>"},
+    {Family::wipe, "wipe, target: <@server>, restart: <@time>"},
+    {Family::disk_swap, "swap-disks, target: <@server>, restart: <@time>"},
+    {Family::disk_rollback, "rollback-disk, target: <@server>, for: <@time>"},
+    {Family::disk_stall, "stall-disk, target: <@machine>, for: <@time><50%, delay: <10..900>ms>"},
+    {Family::server_disk_full, "fill-disk, target: <@server>, for: <@time>"},
+    {Family::filter, "<drop|hold>, messages: <@message>, <from|to>: <@server>, for: <@time>"},
+    {Family::replay, "replay, from: <@server>, delay: uniform(0s..<1..30>s), for: <@time>"},
+    {Family::clog, "<clog, target: <@machine>|swizzle, target: servers>, for: <@time>"},
+    {Family::bandwidth, "limit-rate, from: <@machine>, bytes: <2..200>k, for: <@time>"},
+    {Family::partial_partition, "partition, shape: <ring|bridge>, target: servers, for: <@time>"},
 };
 
 }  // namespace
 
 std::string_view step_pattern(Family family) {
-for (const auto& [one, pattern] : family_patterns) {
-if (one == family) return pattern;
-}
-return {};
+    for (const auto& [one, pattern] : family_patterns) {
+        if (one == family) return pattern;
+    }
+    return {};
 }
 
 void SwarmFaults::strike_with_step(World& world, Family family, Duration lasting) {

@@ -72,33 +72,37 @@ std::set<std::uint32_t> select_servers(const World& world, const ServerRoles& ro
 }
 
 // Returns the ids of the nodes that hold the allocation of a `holder` selector.
-std::set<Uuid> holder_nodes(const World& world, const ServerRoles& roles, const Selector& selector) {
-const auto job = roles.view != nullptr ? roles.view->job(world.key_of(selector.job)) : nullptr;
-if (!job) return {};
-const std::string name = "." + job->task_groups(0).name() + "[" + std::to_string(selector.number) + "]";
-std::set<Uuid> ids;
-for (const auto& row : roles.view->allocations_of(world.key_of(selector.job))) {
-if (!row->terminal() && row->body.name().ends_with(name)) ids.insert(row->node_id);
-}
-return ids;
+std::set<Uuid> holder_nodes(const World& world, const ServerRoles& roles,
+                            const Selector& selector) {
+    const auto job = roles.view != nullptr ? roles.view->job(world.key_of(selector.job)) : nullptr;
+    if (!job) return {};
+    const std::string name =
+        "." + job->task_groups(0).name() + "[" + std::to_string(selector.number) + "]";
+    std::set<Uuid> ids;
+    for (const auto& row : roles.view->allocations_of(world.key_of(selector.job))) {
+        if (!row->terminal() && row->body.name().ends_with(name)) ids.insert(row->node_id);
+    }
+    return ids;
 }
 
-std::set<std::uint32_t> select_nodes(const World& world, const ServerRoles& roles, const Selector& selector, Prng& prng) {
-using enum Selector::Kind;
-const Selector::Kind kind = selector.kind;
-if (kind == node && selector.number <= world.nodes.size()) return {selector.number - 1};
-if (kind == random_node && !world.nodes.empty()) return {static_cast<std::uint32_t>(prng.below(world.nodes.size()))};
-const auto holders = kind == holder ? holder_nodes(world, roles, selector) : std::set<Uuid>{};
-std::set<std::uint32_t> chosen;
-for (const NodeProcess& one : world.nodes) {
-const bool has_room = selector.number == 0 || chosen.size() < selector.number;
-if ((kind == nodes && has_room && (selector.pool.empty() || one.pool() == selector.pool)) ||
-((kind == datacenter || kind == site) && one.datacenter() == selector.place) ||
-(kind == rack && one.rack() == selector.place) ||
-(kind == named_node && one.name() == selector.place) || holders.contains(one.id()))
-chosen.insert(one.number());
-}
-return chosen;
+std::set<std::uint32_t> select_nodes(const World& world, const ServerRoles& roles,
+                                     const Selector& selector, Prng& prng) {
+    using enum Selector::Kind;
+    const Selector::Kind kind = selector.kind;
+    if (kind == node && selector.number <= world.nodes.size()) return {selector.number - 1};
+    if (kind == random_node && !world.nodes.empty())
+        return {static_cast<std::uint32_t>(prng.below(world.nodes.size()))};
+    const auto holders = kind == holder ? holder_nodes(world, roles, selector) : std::set<Uuid>{};
+    std::set<std::uint32_t> chosen;
+    for (const NodeProcess& one : world.nodes) {
+        const bool has_room = selector.number == 0 || chosen.size() < selector.number;
+        if ((kind == nodes && has_room && (selector.pool.empty() || one.pool() == selector.pool)) ||
+            ((kind == datacenter || kind == site) && one.datacenter() == selector.place) ||
+            (kind == rack && one.rack() == selector.place) ||
+            (kind == named_node && one.name() == selector.place) || holders.contains(one.id()))
+            chosen.insert(one.number());
+    }
+    return chosen;
 }
 
 }  // namespace

@@ -100,8 +100,7 @@ void disturb_links(Invocation& call) {
     Disturbance disturbance{.delay = base + delay.high};
     disturbance.*fault = call.step[chance_key];
     const auto id = call.world.network.add_disturbance(disturbance);
-    call.undo_later(
-                     [id](World& later) { later.network.remove_disturbance(id); });
+    call.undo_later([id](World& later) { later.network.remove_disturbance(id); });
 }
 
 void check_loss(const StepInput& in) {

@@ -32,15 +32,14 @@ Duration api_deadline(const Step& step) {
 void drain_node(Invocation& call) {
     call.world.part<Drains>().wish(call.world, call.number(),
                                    {true, api_deadline(call.step), call.step[ignore_system_key]});
-    call.undo_later( [node = call.number()](World& later) {
-        later.part<Drains>().wish(later, node, {});
-    });
+    call.undo_later(
+        [node = call.number()](World& later) { later.part<Drains>().wish(later, node, {}); });
 }
 
 template <bool is_eligible>
 void set_eligibility(Invocation& call) {
     call.world.part<Rollouts>().wish_eligibility(call.world, call.number(), is_eligible);
-    call.undo_later( [node = call.number()](World& later) {
+    call.undo_later([node = call.number()](World& later) {
         later.part<Rollouts>().wish_eligibility(later, node, true);
     });
 }
@@ -53,10 +52,9 @@ void drain_real_node(Invocation& call, RealCluster& real) {
     const schema::JsonValue::Object spec{{"Deadline", api_deadline(call.step).count()},
                                          {"IgnoreSystemJobs", call.step[ignore_system_key]}};
     real.enqueue(node_call(call, "/drain", {{"DrainSpec", spec}}), "node.drained");
-    call.undo_later(
-                     [&real, undo = node_call(call, "/drain", {{"MarkEligible", true}})](World&) {
-                         real.enqueue(undo, "node.undrained");
-                     });
+    call.undo_later([&real, undo = node_call(call, "/drain", {{"MarkEligible", true}})](World&) {
+        real.enqueue(undo, "node.undrained");
+    });
 }
 
 template <bool is_eligible>
@@ -65,8 +63,7 @@ void set_real_eligibility(Invocation& call, RealCluster& real) {
     if (is_eligible) return real.enqueue(admit, "node.eligible");
     real.enqueue(node_call(call, "/eligibility", {{"Eligibility", "ineligible"}}),
                  "node.ineligible");
-    call.undo_later(
-                     [&real, admit](World&) { real.enqueue(admit, "node.eligible"); });
+    call.undo_later([&real, admit](World&) { real.enqueue(admit, "node.eligible"); });
 }
 
 template <bool is_paused, bool rejects_jobs>

@@ -86,7 +86,7 @@ void report_as_lost(Invocation& call) {
 
 void remove_server(Invocation& call) {
     call.world.part<Members>().remove(call.world, call.machine);
-    call.undo_later( [server = call.machine](World& later) {
+    call.undo_later([server = call.machine](World& later) {
         later.part<Members>().add_for_good(later, server);
     });
 }

@@ -32,7 +32,7 @@ std::optional<std::uint64_t> total_incarnations(const World& world) {
 
 TokenHolders::TokenHolders(const Scenario& scenario, const Prng& root) {
     for (const ClientLoad& load : clients_of(scenario.clients, "token-holder"))
-holders_.push_back({load.interval, root.stream("token holder", holders_.size())});
+        holders_.push_back({load.interval, root.stream("token holder", holders_.size())});
 }
 
 void TokenHolders::start(World& world) {

@@ -50,7 +50,9 @@ CsiOperators::CsiOperators(const Scenario& scenario, const Prng& root)
 
 void CsiOperators::start(World& world) {
     for (const ClientLoad& client : clients_)
-world.after(client.interval, [interval = client.interval](World& later) { later.part<CsiOperators>().act(later, interval); });
+        world.after(client.interval, [interval = client.interval](World& later) {
+            later.part<CsiOperators>().act(later, interval);
+        });
 }
 
 void CsiOperators::act(World& world, Duration interval) {

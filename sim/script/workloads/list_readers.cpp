@@ -12,7 +12,8 @@
 namespace drover::sim {
 namespace {
 
-constexpr std::array watched_lists{"list_jobs", "list_nodes", "list_allocations", "list_evaluations", "list_deployments"};
+constexpr std::array watched_lists{"list_jobs", "list_nodes", "list_allocations",
+                                   "list_evaluations", "list_deployments"};
 constexpr Duration wait = std::chrono::seconds{10};
 constexpr Duration request_timeout = std::chrono::seconds{20};
 constexpr Duration wake_within = std::chrono::seconds{1};
@@ -42,10 +43,9 @@ server::ResponsePtr with_known_rows(const server::ResponsePtr& response,
     return whole;
 }
 
-
 schema::Query query_for(const char* list) {
-schema::Query query;
-const auto* const field = schema::Query::descriptor()->FindFieldByName(list);
+    schema::Query query;
+    const auto* const field = schema::Query::descriptor()->FindFieldByName(list);
     (void)query.GetReflection()->MutableMessage(&query, field);
     return query;
 }
@@ -55,11 +55,10 @@ const auto* const field = schema::Query::descriptor()->FindFieldByName(list);
 ListReaders::ListReaders(const Scenario& scenario, const Prng& root)
     : histories_(watched_lists.size()) {
     for (const ClientLoad& load : clients_of(scenario.clients, "watcher")) {
-            const std::size_t number = readers_.size();
-            readers_.push_back({number % watched_lists.size(),
-                                number / watched_lists.size() % 2 == 0, load.interval,
-                                root.stream("reader", number)});
-}
+        const std::size_t number = readers_.size();
+        readers_.push_back({number % watched_lists.size(), number / watched_lists.size() % 2 == 0,
+                            load.interval, root.stream("reader", number)});
+    }
 }
 
 void ListReaders::start(World& world) {
@@ -132,8 +131,7 @@ void ListReaders::check(World& world) {
         if (!one.overdue_since) one.overdue_since = world.now();
         if (world.now() - *one.overdue_since < wake_within) continue;
         world.fail("readers", "server " + std::to_string(one.server + 1) +
-                                  " does not wake the blocking query " +
-                                  watched_lists[one.list] +
+                                  " does not wake the blocking query " + watched_lists[one.list] +
                                   " that waits at index " + std::to_string(one.index));
     }
 }

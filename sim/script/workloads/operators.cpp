@@ -48,24 +48,34 @@ void fill_query(schema::Query& query, int turn, const Subject& subject) {
 constexpr std::uint64_t maintenance_kinds = 10;
 
 void fill_maintenance(schema::Request& request, const Subject& subject, std::uint64_t kind) {
-const schema::Job& job = *subject.job;
-switch (kind) {
-case 0: return request.mutable_evaluate_job()->set_job_id(job.id());
-case 1: return request.set_evaluate_node(subject.allocation->node_id());
-case 2: *request.mutable_plan_job()->mutable_job() = job;
-return request.mutable_plan_job()->set_diff(true);
-case 3: return request.mutable_stop_allocation()->set_allocation_id(subject.allocation->id());
-case 4: request.mutable_set_job_stability()->set_job_id(job.id());
-request.mutable_set_job_stability()->set_version(job.version());
-return request.mutable_set_job_stability()->set_stable(true);
-case 5: request.mutable_tag_job_version()->set_job_id(job.id());
-return request.mutable_tag_job_version()->set_name("v" + std::to_string(job.version()));
-case 6: return request.set_purge_node(subject.allocation->node_id());
-case 7: return void(request.mutable_reconcile_summaries());
-case 8: return void(request.mutable_autopilot_health());
-default: request.mutable_remove_service()->set_service_name(job.id());
-return request.mutable_remove_service()->set_id("unknown");
-}
+    const schema::Job& job = *subject.job;
+    switch (kind) {
+        case 0:
+            return request.mutable_evaluate_job()->set_job_id(job.id());
+        case 1:
+            return request.set_evaluate_node(subject.allocation->node_id());
+        case 2:
+            *request.mutable_plan_job()->mutable_job() = job;
+            return request.mutable_plan_job()->set_diff(true);
+        case 3:
+            return request.mutable_stop_allocation()->set_allocation_id(subject.allocation->id());
+        case 4:
+            request.mutable_set_job_stability()->set_job_id(job.id());
+            request.mutable_set_job_stability()->set_version(job.version());
+            return request.mutable_set_job_stability()->set_stable(true);
+        case 5:
+            request.mutable_tag_job_version()->set_job_id(job.id());
+            return request.mutable_tag_job_version()->set_name("v" + std::to_string(job.version()));
+        case 6:
+            return request.set_purge_node(subject.allocation->node_id());
+        case 7:
+            return void(request.mutable_reconcile_summaries());
+        case 8:
+            return void(request.mutable_autopilot_health());
+        default:
+            request.mutable_remove_service()->set_service_name(job.id());
+            return request.mutable_remove_service()->set_id("unknown");
+    }
 }
 
 // An administrator changes the cluster's settings, and overrides the scheduler.

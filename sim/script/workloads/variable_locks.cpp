@@ -37,7 +37,7 @@ void check_grantor(World& world, const ServerProcess& server, raft::Term term,
 
 LockHolders::LockHolders(const Scenario& scenario, const Prng& root) {
     for (const ClientLoad& load : clients_of(scenario.clients, "lock-holder"))
-holders_.push_back({load.interval, root.stream("lock holder", holders_.size())});
+        holders_.push_back({load.interval, root.stream("lock holder", holders_.size())});
 }
 
 void LockHolders::start(World& world) {

@@ -29,7 +29,8 @@ schema::Request new_key_request(const Uuid& id, std::string_view material) {
 }  // namespace
 
 VariableWriters::VariableWriters(const Scenario& scenario, const Prng& root)
-    : writers_{clients_of(scenario.clients, "variable-writer")}, prng_{root.stream("variable writers")} {}
+    : writers_{clients_of(scenario.clients, "variable-writer")},
+      prng_{root.stream("variable writers")} {}
 
 void VariableWriters::start(World& world) {
     for (std::size_t i = 0; i < writers_.size(); ++i) act_later(world, i);

@@ -66,7 +66,8 @@ void check_planned_writers(World& world, const state::StateView& view,
 }  // namespace
 
 VolumeOperators::VolumeOperators(const Scenario& scenario, const Prng& root)
-    : prng_{root.stream("volume operators")}, clients_{clients_of(scenario.clients, "volume-operator")} {
+    : prng_{root.stream("volume operators")},
+      clients_{clients_of(scenario.clients, "volume-operator")} {
     for (const JobLoad& load : scenario.jobs) {
         if (!load.spec || clients_.empty()) continue;
         for (const schema::TaskGroup& group : load.spec->task_groups()) {

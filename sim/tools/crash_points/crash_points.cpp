@@ -53,14 +53,15 @@ CrashResults try_crashes(const Scenario& scenario, std::uint64_t seed,
                          const std::vector<CrashCase>& cases, const SweepOptions& options,
                          const Progress& progress) {
     const auto try_crash = [&](std::uint64_t index, unsigned /*thread*/) {
-current_run = {&scenario, seed};
-const RunReport report = run_with_crash(scenario, seed, cases[index]);
-return report.verdict == Class::pass ? std::nullopt : std::optional{report};
-};
-const auto [tried, failures] = try_cases(scenario, cases.size(), options, progress, try_crash);
-CrashResults results{tried, {}};
-for (const auto& [index, report] : failures) results.failures.emplace_back(cases[index], report);
-return results;
+        current_run = {&scenario, seed};
+        const RunReport report = run_with_crash(scenario, seed, cases[index]);
+        return report.verdict == Class::pass ? std::nullopt : std::optional{report};
+    };
+    const auto [tried, failures] = try_cases(scenario, cases.size(), options, progress, try_crash);
+    CrashResults results{tried, {}};
+    for (const auto& [index, report] : failures)
+        results.failures.emplace_back(cases[index], report);
+    return results;
 }
 
 }  // namespace drover::sim

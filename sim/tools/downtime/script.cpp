@@ -130,23 +130,30 @@ std::string number_line(const std::string& key, std::uint64_t number) {
 
 // The blocks have the one-line notation of indented().
 std::string task_block(const std::string& name, const std::string& own, std::uint64_t attempts) {
-const std::string hook = name == "main" ? "" : "lifecycle {;hook = '" + name + "';};";
-return "task '" + name + "' {;" + own + "driver = 'exec';" + hook + "resources {;cpu = 20;memory = 32;};restart {;" + number_line("attempts", attempts) + ";" + time_line("interval", 1h) + ";" + time_line("delay", 1s) + ";mode = 'delay';};};";
+    const std::string hook = name == "main" ? "" : "lifecycle {;hook = '" + name + "';};";
+    return "task '" + name + "' {;" + own + "driver = 'exec';" + hook +
+           "resources {;cpu = 20;memory = 32;};restart {;" + number_line("attempts", attempts) +
+           ";" + time_line("interval", 1h) + ";" + time_line("delay", 1s) + ";mode = 'delay';};};";
 }
 
 std::string job_block(const Job& job) {
-constexpr std::uint64_t many_attempts = 20;
-std::string pace = number_line("max_parallel", job.max_parallel) + ";" + time_line("min_healthy_time", min_healthy_time) + ";";
-if (job.max_surge > 0) pace += number_line("max_surge", job.max_surge) + ";";
-std::string group = number_line("count", job.first_count) + ";" + time_line("shutdown_delay", job.shutdown_delay) + ";migrate {;" + pace + "};";
-if (job.canary > 0) pace += number_line("canary", job.canary) + ";auto_promote = true;";
-pace += time_line("progress_deadline", never);  // it must cover the kill_timeout
-group += "update {;" + pace + ";};service {;name = '" + job.id + "';provider = 'nomad';};";
-const std::string main = time_line("kill_timeout", job.kill_timeout) + ";env {;SIM_STOP_NS = " + std::to_string(job.stop_time.count()) + ";};";
-group += task_block("main", main, many_attempts);
-if (job.prestart != 0s) group += task_block("prestart", "", many_attempts);
-if (job.poststop != 0s) group += task_block("poststop", "", poststop_attempts);
-return "job '" + job.id + "' {;group 'group' {;" + group + "};}";
+    constexpr std::uint64_t many_attempts = 20;
+    std::string pace = number_line("max_parallel", job.max_parallel) + ";" +
+                       time_line("min_healthy_time", min_healthy_time) + ";";
+    if (job.max_surge > 0) pace += number_line("max_surge", job.max_surge) + ";";
+    std::string group = number_line("count", job.first_count) + ";" +
+                        time_line("shutdown_delay", job.shutdown_delay) + ";migrate {;" + pace +
+                        "};";
+    if (job.canary > 0) pace += number_line("canary", job.canary) + ";auto_promote = true;";
+    pace += time_line("progress_deadline", never);  // it must cover the kill_timeout
+    group += "update {;" + pace + ";};service {;name = '" + job.id + "';provider = 'nomad';};";
+    const std::string main = time_line("kill_timeout", job.kill_timeout) +
+                             ";env {;SIM_STOP_NS = " + std::to_string(job.stop_time.count()) +
+                             ";};";
+    group += task_block("main", main, many_attempts);
+    if (job.prestart != 0s) group += task_block("prestart", "", many_attempts);
+    if (job.poststop != 0s) group += task_block("poststop", "", poststop_attempts);
+    return "job '" + job.id + "' {;group 'group' {;" + group + "};}";
 }
 
 std::string load_text(const Job& job) {

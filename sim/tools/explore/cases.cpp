@@ -61,23 +61,26 @@ std::uint64_t CaseList::Sample::pick(std::uint64_t index) const {
     return first + Prng{index}.below((index + 1) * possible / chosen - first);
 }
 
-
 ExploredCase CaseList::at(std::uint64_t index) const {
     const std::uint64_t first_pair = remedies_.chosen + singles_.chosen;
-const bool is_remedy = index < remedies_.chosen, is_pair = index >= first_pair;
-std::uint64_t number = is_remedy ? remedies_.pick(index) : is_pair ? pairs_.pick(index - first_pair) : singles_.pick(index - remedies_.chosen);
-for (std::size_t state = 0;; ++state) {
-const std::vector<Intervention>& all = interventions_.at(state);
-const std::size_t first_remedy = all.size() - states_[state].remedies.size();
-const std::uint64_t count = is_remedy ? all.size() - first_remedy : is_pair ? all.size() * all.size() * pair_gaps.size() : first_remedy;
-if (number >= count) {
-number -= count;
-continue;
-}
-if (is_remedy) number += first_remedy;
-ExploredCase explored{&states_[state], {}};
-append_intervention(explored, all[number % all.size()], 0s);
-number /= all.size();
+    const bool is_remedy = index < remedies_.chosen, is_pair = index >= first_pair;
+    std::uint64_t number = is_remedy ? remedies_.pick(index)
+                           : is_pair ? pairs_.pick(index - first_pair)
+                                     : singles_.pick(index - remedies_.chosen);
+    for (std::size_t state = 0;; ++state) {
+        const std::vector<Intervention>& all = interventions_.at(state);
+        const std::size_t first_remedy = all.size() - states_[state].remedies.size();
+        const std::uint64_t count = is_remedy ? all.size() - first_remedy
+                                    : is_pair ? all.size() * all.size() * pair_gaps.size()
+                                              : first_remedy;
+        if (number >= count) {
+            number -= count;
+            continue;
+        }
+        if (is_remedy) number += first_remedy;
+        ExploredCase explored{&states_[state], {}};
+        append_intervention(explored, all[number % all.size()], 0s);
+        number /= all.size();
         if (is_pair)
             append_intervention(explored, all[number % all.size()],
                                 pair_gaps.at(number / all.size()));

@@ -34,7 +34,6 @@ private:
         [[nodiscard]] std::uint64_t pick(std::uint64_t index) const;
     };
 
-
     const std::vector<WaitingState>& states_;
     std::vector<std::vector<Intervention>> interventions_;  // by state
     Sample remedies_, singles_, pairs_;

@@ -45,16 +45,17 @@ RunReport CaseRunner::run_case(const ExploredCase& explored) {
 ExploreResults explore(const Scenario& scenario, std::uint64_t seed, const CaseList& cases,
                        const SweepOptions& options, const Progress& progress) {
     std::vector<std::optional<CaseRunner>> runners(options.threads);
-const auto try_case = [&](std::uint64_t index, unsigned thread) {
-current_run = {&scenario, seed};
-if (!runners[thread]) runners[thread].emplace(scenario, seed);
-const RunReport report = runners[thread]->run_case(cases.at(index));
-return report.verdict == Class::pass ? std::nullopt : std::optional{report};
-};
-const auto [tried, failures] = try_cases(scenario, cases.size(), options, progress, try_case);
-ExploreResults results{tried, {}};
-for (const auto& [index, report] : failures) results.failures.emplace_back(cases.at(index), report);
-return results;
+    const auto try_case = [&](std::uint64_t index, unsigned thread) {
+        current_run = {&scenario, seed};
+        if (!runners[thread]) runners[thread].emplace(scenario, seed);
+        const RunReport report = runners[thread]->run_case(cases.at(index));
+        return report.verdict == Class::pass ? std::nullopt : std::optional{report};
+    };
+    const auto [tried, failures] = try_cases(scenario, cases.size(), options, progress, try_case);
+    ExploreResults results{tried, {}};
+    for (const auto& [index, report] : failures)
+        results.failures.emplace_back(cases.at(index), report);
+    return results;
 }
 
 }  // namespace drover::sim

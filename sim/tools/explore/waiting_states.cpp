@@ -35,7 +35,8 @@ public:
           node_{view_.node(row.node_id)},
           machine_{world.node_with_id(row.node_id)} {
         const Endpoint self = world.endpoint_of_node(machine_.number());
-        is_reachable_ = machine_.agent_runs() && !world.network.cut_either_way(self, server.number());
+        is_reachable_ =
+            machine_.agent_runs() && !world.network.cut_either_way(self, server.number());
         for (const auto& attachment : view_.tables().of<state::CsiAttachments>().all()) {
             for (const schema::CsiClaim& claim : attachment->claims()) {
                 if (claim.alloc_id() == row.id.raw()) add_claim(*attachment, claim);
@@ -110,8 +111,9 @@ private:
                (deployment->status() == "running" || deployment->status() == "paused");
     }
     [[nodiscard]] const schema::TaskGroup& group() const {
-        const schema::TaskGroup* const found = state::indexed_group(row_.job, row_.body.task_group());
-return found != nullptr ? *found : schema::TaskGroup::default_instance();
+        const schema::TaskGroup* const found =
+            state::indexed_group(row_.job, row_.body.task_group());
+        return found != nullptr ? *found : schema::TaskGroup::default_instance();
     }
 
     const state::StateView& view_;

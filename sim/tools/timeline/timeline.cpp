@@ -69,13 +69,16 @@ std::vector<NoteId> by_importance(const std::vector<RunNote>& notes) {
 
 // The interval doubles whenever there are too many counters.
 void TimelineWriter::fold(const RunNote& note) {
-const std::string kind = note.kind >= RunNote::Kind::message ? note.text : std::string{note_kind_names[static_cast<std::size_t>(note.kind)]};
-const auto slot = note.at.time_since_epoch() / interval_;
-++folded_[{lane_of(note.machine), kind, slot}];
-if (folded_.size() <= fold_cells_max || slot == 0) return;
-interval_ *= 2;
-for (const auto& [key, count] : std::exchange(folded_, {}))
-folded_[{std::get<0>(key), std::get<1>(key), std::get<2>(key) / 2}] += count;
+    const std::string kind =
+        note.kind >= RunNote::Kind::message
+            ? note.text
+            : std::string{note_kind_names[static_cast<std::size_t>(note.kind)]};
+    const auto slot = note.at.time_since_epoch() / interval_;
+    ++folded_[{lane_of(note.machine), kind, slot}];
+    if (folded_.size() <= fold_cells_max || slot == 0) return;
+    interval_ *= 2;
+    for (const auto& [key, count] : std::exchange(folded_, {}))
+        folded_[{std::get<0>(key), std::get<1>(key), std::get<2>(key) / 2}] += count;
 }
 
 void TimelineWriter::add(RunNote note) {
@@ -94,9 +97,11 @@ std::string TimelineWriter::finish(const std::string& name, std::optional<std::u
         }
     }
     JsonList cells;
-for (const auto& [key, count] : folded_) cells.emplace_back(JsonList{std::get<0>(key), std::get<1>(key), std::get<2>(key), count});
-const schema::JsonValue::Object folded{{"interval", microseconds_of(interval_)}, {"cells", cells}};
-const schema::JsonValue::Object header{{"name", name},
+    for (const auto& [key, count] : folded_)
+        cells.emplace_back(JsonList{std::get<0>(key), std::get<1>(key), std::get<2>(key), count});
+    const schema::JsonValue::Object folded{{"interval", microseconds_of(interval_)},
+                                           {"cells", cells}};
+    const schema::JsonValue::Object header{{"name", name},
                                            {"seed", seed ? std::to_string(*seed) : ""},
                                            {"end", microseconds_of(end)},
                                            {"machines", JsonList(machines.begin(), machines.end())},

@@ -24,7 +24,6 @@ struct TimelinePage {
 // Collects notes in the order of their time, and writes the page.
 class TimelineWriter {
 public:
-
     void add(RunNote note);
     // `machines` names the lanes.
     [[nodiscard]] std::string finish(const std::string& name, std::optional<std::uint64_t> seed,
@@ -35,8 +34,8 @@ private:
 
     std::vector<RunNote> notes_;
     // The events that are only counted, by lane, kind and interval.
-std::map<std::tuple<std::int64_t, std::string, std::int64_t>, std::int64_t> folded_;
-Duration interval_{std::chrono::seconds{1}};
+    std::map<std::tuple<std::int64_t, std::string, std::int64_t>, std::int64_t> folded_;
+    Duration interval_{std::chrono::seconds{1}};
 };
 
 // The build generates this from the files in page/. The run's data replaces its "@RUN@".

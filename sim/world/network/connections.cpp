@@ -19,7 +19,6 @@ std::string node_of(const ServerProcess& server) {
     return Uuid::from_raw(server.info().id())->text();
 }
 
-
 }  // namespace
 
 void Connections::begin(World& world) {
@@ -53,7 +52,7 @@ bool Connections::is_up(const World& world, const End& end) {
 void Connections::check_end(World& world, End& end, const End& other) {
     if (!end.open) return;
     if (!is_up(world, end)) return close(world, end);
-    const bool in_reach = !world.network.cut_either_way( end.server, other.server);
+    const bool in_reach = !world.network.cut_either_way(end.server, other.server);
     if (in_reach && is_up(world, other)) {
         end.silent_since.reset();
         return;
@@ -87,7 +86,7 @@ void Connections::dial(World& world, ServerProcess& server) {
         });
         if (is_up) continue;
         ServerProcess* const there = world.listener(place.address);
-        if (there == nullptr || world.network.cut_either_way( server.number(), there->number())) {
+        if (there == nullptr || world.network.cut_either_way(server.number(), there->number())) {
             server.book().dial_failed(world.now(server.number()), place, "no answer");
         } else if (node_of(*there) != place.node) {
             server.book().dial_failed(world.now(server.number()), place,
@@ -122,7 +121,8 @@ void Connections::discover_peers(World& world, ServerProcess& server) const {
     if (!server.book().has_unconnected_member()) return;
     for (const membership::PeerEndpoint& place : server.book().reached()) {
         ServerProcess* const there = world.listener(place.address);
-        if (there == nullptr || world.network.cut_either_way( server.number(), there->number())) continue;
+        if (there == nullptr || world.network.cut_either_way(server.number(), there->number()))
+            continue;
         server.book().heard_of(there->book().members(world.now(there->number()), 0));
     }
 }

@@ -395,8 +395,8 @@ std::optional<client::Effect> effect_of(const wire::ClientEffect& effect) {
             return client::DestroyGround{state::to_uuid(effect.destroy_allocation_directory())};
         case Kind::kFetchData:
             return client::FetchData{state::to_uuid(effect.fetch_data().allocation()),
-                                                   state::to_uuid(effect.fetch_data().previous()),
-                                                   state::to_uuid(effect.fetch_data().node())};
+                                     state::to_uuid(effect.fetch_data().previous()),
+                                     state::to_uuid(effect.fetch_data().node())};
         case Kind::kAbandonData:
             return client::AbandonData{state::to_uuid(effect.abandon_data())};
         case Kind::kEndNetwork:
@@ -413,10 +413,10 @@ std::optional<client::Effect> effect_of(const wire::ClientEffect& effect) {
                 effect.stop_task().signal(), Duration{effect.stop_task().kill_timeout()}};
         case Kind::kDestroyTask:
             return client::DestroyTask{key_of(effect.destroy_task().key()),
-                                                     handle_of(effect.destroy_task().handle())};
+                                       handle_of(effect.destroy_task().handle())};
         case Kind::kReport:
-            return client::Report{
-                static_cast<client::Severity>(effect.report().severity()), effect.report().text()};
+            return client::Report{static_cast<client::Severity>(effect.report().severity()),
+                                  effect.report().text()};
         case Kind::kRunProbe:
             return probe_of(effect.run_probe());
         default:
@@ -456,8 +456,8 @@ void ReleasedClient::step(Instant now, WallTime wall, const std::vector<client::
     for (const auto& input : inputs) fill(*wire_inputs.add_client(), input);
     EngineStep step{engine_, wire_inputs};
     for (const auto& effect : step.effects().client()) {
-if (auto known = effect_of(effect)) effects.push_back(std::move(*known));
-}
+        if (auto known = effect_of(effect)) effects.push_back(std::move(*known));
+    }
 }
 
 std::vector<client::AllocationSummary> ReleasedClient::allocations() const {

@@ -72,7 +72,7 @@ Result<std::filesystem::path> Releases::schema_of(const std::string& release) {
 
 std::uint32_t level_of_release(std::string_view release) {
     if (release == "HEAD") return state::newest_level;
-std::uint32_t level = state::oldest_level;
+    std::uint32_t level = state::oldest_level;
     for (const auto& one : state::feature_levels()) {
         const bool rehearsed = one.level > state::newest_level;
         if (!rehearsed && numbers_of(one.release) <= numbers_of(release)) level = one.level;

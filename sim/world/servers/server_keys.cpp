@@ -16,11 +16,6 @@ using KeyWorkKind = control::KeyWork::Kind;
 constexpr Duration key_work_max = std::chrono::milliseconds{50};
 constexpr Duration key_write_timeout = std::chrono::seconds{10};
 
-bool writes_variables(const Scenario& scenario) {
-    return std::ranges::any_of(
-        scenario.clients, [](const ClientLoad& load) { return load.kind == "variable-writer"; });
-}
-
 Result<void> outcome_of_write(const Answer& answer) {
     if (!answer.response) return fail(Errc::timed_out, "no answer");
     if (!answer.response->has_failure()) return {};
@@ -57,7 +52,9 @@ void ServerKeys::start(World& world) {
     has_key_file_ = is_key_file_configured_;
     active_key_.reset();
     wake_at_.reset();
-    if (!writes_variables(world.scenario) || !world.servers[server_].release().empty()) return;
+    if (clients_of(world.scenario.clients, "variable-writer").empty() ||
+        !world.servers[server_].release().empty())
+        return;
     control::KeyRules rules;
     if (const auto age = world.scenario.cluster.knobs.key_rotation)
         rules = {.gc_interval = *age / 8, .gc_threshold = *age / 2, .rotation_threshold = *age};

@@ -46,7 +46,8 @@ Tenants::Tenants(const Scenario& scenario, const Prng& root)
     : prng_{root.stream("tenants")}, has_acl_{always_has_acl(scenario)} {}
 
 void Tenants::start(World& world) {
-    for (const ClientLoad& load : clients_of(world.scenario.clients, "tenant")) act_later(world, load.interval);
+    for (const ClientLoad& load : clients_of(world.scenario.clients, "tenant"))
+        act_later(world, load.interval);
 }
 
 void Tenants::act_later(World& world, Duration interval) {

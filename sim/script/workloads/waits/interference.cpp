@@ -43,7 +43,7 @@ std::optional<std::string> job_changed_by(const World& world, const schema::Requ
 }  // namespace
 
 void Interference::step_performed(World& world, const Step& step,
-                             std::optional<std::uint32_t> machine) {
+                                  std::optional<std::uint32_t> machine) {
     if (step.verb->impact == Impact::task_pause) tasks_paused_at_ = world.now();
     if (step.verb->impact != Impact::slowdown) return;
     Instant& until = slowed_until_[machine];
@@ -55,8 +55,9 @@ void Interference::swarm_struck(World& world, const std::string&) {
     until = std::max(until, world.now() + world.scenario.swarm.stability_max);
 }
 
-void Interference::request_sent(World& world, std::uint64_t id, std::optional<std::uint32_t> from, std::uint32_t, const schema::Request& request) {
-auto job = from ? std::nullopt : job_changed_by(world, request);
+void Interference::request_sent(World& world, std::uint64_t id, std::optional<std::uint32_t> from,
+                                std::uint32_t, const schema::Request& request) {
+    auto job = from ? std::nullopt : job_changed_by(world, request);
     if (!job) return;
     while (!changes_.empty() && changes_.begin()->second.ended_at < world.now() - change_memory)
         changes_.erase(changes_.begin());

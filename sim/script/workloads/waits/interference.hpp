@@ -14,12 +14,14 @@ namespace drover::sim {
 
 class Interference final : public Observer {
 public:
-void step_performed(World& world, const Step& step, std::optional<std::uint32_t> machine) override;
-void swarm_struck(World& world, const std::string& step) override;
-void request_sent(World& world, std::uint64_t id, std::optional<std::uint32_t> from, std::uint32_t server, const schema::Request& request) override;
-void request_closed(World& world, std::uint64_t id, const schema::Response* response) override;
-// The following requests belong to the remedy with this number, or with 0 to none.
-void set_sender(std::uint64_t remedy) { sender_ = remedy; }
+    void step_performed(World& world, const Step& step,
+                        std::optional<std::uint32_t> machine) override;
+    void swarm_struck(World& world, const std::string& step) override;
+    void request_sent(World& world, std::uint64_t id, std::optional<std::uint32_t> from,
+                      std::uint32_t server, const schema::Request& request) override;
+    void request_closed(World& world, std::uint64_t id, const schema::Response* response) override;
+    // The following requests belong to the remedy with this number, or with 0 to none.
+    void set_sender(std::uint64_t remedy) { sender_ = remedy; }
 
     // Whether there is no leader, or a fault slows it down.
     [[nodiscard]] bool hinders_leader(const World& world) const;
@@ -40,7 +42,7 @@ private:
     std::map<std::optional<std::uint32_t>, Instant> slowed_until_;  // no machine stands for all
     std::map<std::uint64_t, Change> changes_;                       // by request
     std::optional<Instant> tasks_paused_at_;
-std::uint64_t sender_{};
+    std::uint64_t sender_{};
 };
 
 }  // namespace drover::sim

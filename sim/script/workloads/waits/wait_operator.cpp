@@ -227,7 +227,8 @@ bool WaitOperator::is_hindered(const World& world, const Remedy& remedy) {
     const std::array nodes{state::to_uuid(remedy.wait.node_id()),
                            state::to_uuid(remedy.wait.holder_node_id())};
     return remedy.needs_nodes && std::ranges::any_of(nodes, [&](const Uuid& node) {
-               return node != remedy.switched_off && world.part<Interference>().hinders_node(world, node);
+               return node != remedy.switched_off &&
+                      world.part<Interference>().hinders_node(world, node);
            });
 }
 
@@ -262,10 +263,11 @@ bool WaitOperator::judge_lasting(World& world, std::uint64_t number, Remedy& rem
                                  const schema::Wait& now) {
     if (world.now() < remedy.deadline) return false;
     const bool counts_nodes = now.kind() == "capacity" || now.kind() == "quota";
-    const bool is_overtaken = world.part<Interference>().has_crossed(number, now.job_id(), remedy.run_at) ||
-                              (remedy.refusal && remedy.was_repeated) ||
-                              (counts_nodes && world.leader()->view().table_index(
-                                                   state::Table::nodes) != remedy.nodes_index);
+    const bool is_overtaken =
+        world.part<Interference>().has_crossed(number, now.job_id(), remedy.run_at) ||
+        (remedy.refusal && remedy.was_repeated) ||
+        (counts_nodes &&
+         world.leader()->view().table_index(state::Table::nodes) != remedy.nodes_index);
     const bool is_excused = remedy.was_hindered && (!remedy.refusal || remedy.asks_node) &&
                             world.excuses("cut-off", remedy.first_run_at);
     if (is_excused && !remedy.asks_node) {
