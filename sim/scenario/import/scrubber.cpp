@@ -11,12 +11,17 @@
 #include "engine/state/rules/group_index.hpp"
 #include "sim/scenario/import/allowlist.hpp"
 #include "sim/scenario/import/dependencies.hpp"
-#include "sim/scenario/task_environment.hpp"
 
 namespace drover::sim {
 namespace {
 
 constexpr Duration short_run = std::chrono::seconds{2};
+
+void add_variable(schema::Task& task, const char* name, std::int64_t value) {
+    schema::StringPair& pair = *task.add_env();
+    pair.set_key(name);
+    pair.set_value(std::to_string(value));
+}
 
 // A `secret` block is removed, but it still limits the nodes on which its task can run.
 void require_secret_providers(schema::Task& task) {
@@ -47,7 +52,10 @@ void simplify(google::protobuf::RepeatedPtrField<schema::Service>& services) {
 void keep_dependencies(const schema::TaskGroup& group, const schema::Task& original,
                        schema::Task& copy) {
     const std::string names = joined(services_read_by(original, group), " ");
-    if (!names.empty()) set_pair(*copy.add_meta(), dependencies_meta_key, names);
+    if (names.empty()) return;
+    schema::StringPair& pair = *copy.add_meta();
+    pair.set_key(dependencies_meta_key);
+    pair.set_value(names);
 }
 
 // A snapshot does not say when a batch task ends, so the task keeps its resources. Future launches
@@ -95,9 +103,8 @@ state::JobPtr Scrubber::job(const state::JobPtr& original) {
         const std::int64_t variant = variant_of(original, group.name());
         for (schema::Task& task : *group.mutable_tasks()) {
             simplify(*task.mutable_services());
-            if (ends_soon(*job, task))
-                set_pair(*task.add_env(), "SIM_RUN_FOR_NS", std::to_string(short_run.count()));
-            set_pair(*task.add_env(), "SIM_VARIANT", std::to_string(variant));
+            if (ends_soon(*job, task)) add_variable(task, "SIM_RUN_FOR_NS", short_run.count());
+            add_variable(task, "SIM_VARIANT", variant);
         }
     }
     if (finish_) finish_(original, *job);
