@@ -24,26 +24,16 @@ std::optional<SeedRange> bounded(const SeedRange& range) {
     return std::nullopt;
 }
 
+void print_warnings(const Scenario& scenario) {
+    for (const std::string& warning : scenario.warnings)
+        std::cerr << scenario.file << ": warning: " << escaped_for_terminal(warning) << "\n";
+}
+
 }  // namespace
 
 int exit_code(Class verdict) {
-    switch (verdict) {
-        case Class::pass:
-            return 0;
-        case Class::safety:
-            return 10;
-        case Class::liveness:
-            return 11;
-        case Class::vacuous:
-            return 12;
-        case Class::nondeterministic:
-            return 13;
-        case Class::budget:
-            return 14;
-        case Class::crash:
-            return 15;
-    }
-    return exit_usage;
+    const auto found = std::ranges::find(exit_codes, std::optional{verdict}, &ExitCode::verdict);
+    return found != exit_codes.end() ? found->code : exit_usage;
 }
 
 std::string seconds(Duration time) {
@@ -105,11 +95,6 @@ std::optional<SeedRange> seeds_for(const Scenario& scenario, const Arguments& ar
     if (scenario.seeds) return bounded(*scenario.seeds);
     const std::uint64_t seed = scenario.seed.value_or(1);
     return SeedRange{seed, seed};
-}
-
-void print_warnings(const Scenario& scenario) {
-    for (const std::string& warning : scenario.warnings)
-        std::cerr << scenario.file << ": warning: " << escaped_for_terminal(warning) << "\n";
 }
 
 void print_failure(const Scenario& scenario, const RunReport& failure) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/base/strings.hpp"
 #include "engine/jobspec/jobspec.hpp"
 #include "engine/scheduler/feasible/node_class.hpp"
 #include "engine/scheduler/reconcile/changes.hpp"
@@ -50,9 +51,7 @@ void simplify(google::protobuf::RepeatedPtrField<schema::Service>& services) {
 
 void keep_dependencies(const schema::TaskGroup& group, const schema::Task& original,
                        schema::Task& copy) {
-    std::string names;
-    for (const std::string& name : services_read_by(original, group))
-        names += (names.empty() ? "" : " ") + name;
+    const std::string names = joined(services_read_by(original, group), " ");
     if (names.empty()) return;
     schema::StringPair& pair = *copy.add_meta();
     pair.set_key(dependencies_meta_key);

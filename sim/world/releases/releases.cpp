@@ -71,6 +71,7 @@ Result<std::filesystem::path> Releases::schema_of(const std::string& release) {
 }
 
 std::uint32_t level_of_release(std::string_view release) {
+    if (release == "HEAD") return state::newest_level;
     std::uint32_t level = state::oldest_level;
     for (const auto& one : state::feature_levels()) {
         const bool rehearsed = one.level > state::newest_level;

@@ -42,29 +42,29 @@ std::optional<std::string> job_changed_by(const World& world, const schema::Requ
 
 }  // namespace
 
-void Interference::note_step(const World& world, const Step& step,
-                             std::optional<std::uint32_t> machine) {
+void Interference::step_performed(World& world, const Step& step,
+                                  std::optional<std::uint32_t> machine) {
     if (step.verb->impact == Impact::task_pause) tasks_paused_at_ = world.now();
     if (step.verb->impact != Impact::slowdown) return;
     Instant& until = slowed_until_[machine];
     until = std::max(until, world.now() + step.lasting.value_or(world.scenario.phases.chaos));
 }
 
-void Interference::note_swarm_fault(const World& world) {
+void Interference::swarm_struck(World& world, const std::string&) {
     Instant& until = slowed_until_[std::nullopt];
     until = std::max(until, world.now() + world.scenario.swarm.stability_max);
 }
 
-void Interference::note_request(const World& world, std::uint64_t id,
-                                const schema::Request& request, std::uint64_t sender) {
-    auto job = job_changed_by(world, request);
+void Interference::request_sent(World& world, std::uint64_t id, std::optional<std::uint32_t> from,
+                                std::uint32_t, const schema::Request& request) {
+    auto job = from ? std::nullopt : job_changed_by(world, request);
     if (!job) return;
     while (!changes_.empty() && changes_.begin()->second.ended_at < world.now() - change_memory)
         changes_.erase(changes_.begin());
-    changes_[id] = {std::move(*job), sender};
+    changes_[id] = {std::move(*job), sender_};
 }
 
-void Interference::note_answer(const World& world, std::uint64_t id) {
+void Interference::request_closed(World& world, std::uint64_t id, const schema::Response*) {
     if (const auto change = changes_.find(id); change != changes_.end())
         change->second.ended_at = world.now();
 }
@@ -80,8 +80,7 @@ bool Interference::hinders_leader(const World& world) const {
     if (leader == nullptr || leader->paused(world.now())) return true;
     const auto is_in_touch = [&](const ServerProcess& other) {
         return other.runs() && !other.paused(world.now()) && !is_slowed(world, other.number()) &&
-               !world.network.cut(leader->number(), other.number()) &&
-               !world.network.cut(other.number(), leader->number());
+               !world.network.cut_either_way(leader->number(), other.number());
     };
     return !is_in_touch(*leader) ||
            2 * std::ranges::count_if(world.servers, is_in_touch) <= std::ssize(world.servers);
@@ -94,8 +93,7 @@ bool Interference::hinders_node(const World& world, const Uuid& node) const {
     const Endpoint self = world.endpoint_of_node(machine->number());
     const auto is_cut_off = [&](const ServerProcess& server) {
         return server.runs() &&
-               (server.paused(world.now()) || world.network.cut(self, server.number()) ||
-                world.network.cut(server.number(), self));
+               (server.paused(world.now()) || world.network.cut_either_way(self, server.number()));
     };
     return !machine->agent_runs() || world.now() < machine->resumes_at() ||
            is_slowed(world, self) || std::ranges::any_of(world.servers, is_cut_off);
