@@ -9,6 +9,7 @@
 #include <map>
 #include <set>
 
+#include "engine/base/strings.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/scenario_file.hpp"
 #include "sim/scenario/names.hpp"
@@ -28,27 +29,16 @@ constexpr const char* job_text = R"(hcl: "job \"x\" {\ntask \"t\" {\ndriver = \"
 // ---- parsing the reference page
 
 Words quoted_words(std::string_view text) {
+    const auto parts = split(text, '`');
     Words words;
-    for (auto begin = text.find('`'); begin != text.npos; begin = text.find('`', begin)) {
-        const auto end = text.find('`', begin + 1);
-        if (end == text.npos) break;
-        words.emplace(text.substr(begin + 1, end - begin - 1));
-        begin = end + 1;
-    }
+    for (std::size_t i = 1; i + 1 < parts.size(); i += 2) words.emplace(parts[i]);
     return words;
 }
 
 std::vector<std::string> cells_of(std::string_view row) {
+    const auto parts = split(row, '|');
     std::vector<std::string> cells;
-    for (auto begin = row.find('|'); begin != row.npos;) {
-        const auto end = row.find('|', begin + 1);
-        if (end == row.npos) break;
-        std::string_view cell = row.substr(begin + 1, end - begin - 1);
-        while (cell.starts_with(' ')) cell.remove_prefix(1);
-        while (cell.ends_with(' ')) cell.remove_suffix(1);
-        cells.emplace_back(cell);
-        begin = end;
-    }
+    for (std::size_t i = 1; i + 1 < parts.size(); ++i) cells.emplace_back(trimmed(parts[i]));
     return cells;
 }
 
