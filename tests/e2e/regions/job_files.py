@@ -1,6 +1,8 @@
 """The job that the tests of regions run."""
 from pathlib import Path
 
+from harness import task
+
 
 def write_job(name: str, more: str = "", count: int = 1, word: str = "hello") -> str:
     Path(f"{name}.nomad").write_text(f"""
@@ -13,18 +15,7 @@ def write_job(name: str, more: str = "", count: int = 1, word: str = "hello") ->
           group "main" {{
             count = {count}
             ephemeral_disk {{ size = 10 }}
-            task "app" {{
-              driver = "raw_exec"
-              config {{
-                command = "/bin/sh"
-                args = ["-c", "while echo {word} from $NOMAD_REGION; do sleep 1; done"]
-              }}
-              logs {{
-                max_files = 1
-                max_file_size = 1
-              }}
-              resources {{ memory = 50 }}
-            }}
+            {task("raw_exec", f"while echo {word} from $NOMAD_REGION; do sleep 1; done")}
           }}
         }}""")
     return f"{name}.nomad"
