@@ -18,8 +18,8 @@ Machine::Machine(hosts::Site& site, const std::string& name, const std::filesyst
     std::filesystem::create_directories(folder_);
     int ends[2];
     if (::pipe2(ends, O_CLOEXEC) != 0) throw std::runtime_error{std::strerror(errno)};
-    const hosts::Descriptor reading{ends[0]};
-    shell_ = hosts::Descriptor{ends[1]};
+    const drivers::UniqueFd reading{ends[0]};
+    shell_ = drivers::UniqueFd{ends[1]};
     const std::string script = DROVER_SOURCE "/tests/docs/machine";
     process_.emplace(
         std::vector<std::string>{"/bin/bash", script, folder_, DROVER_SOURCE, DROVER_PACKAGE},

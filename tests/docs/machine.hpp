@@ -38,7 +38,7 @@ public:
 private:
     std::filesystem::path folder_;  // mounted at /run/exchange on the machine
     agent::hosts::Host* host_;
-    agent::hosts::Descriptor shell_;
+    drivers::UniqueFd shell_;
     std::optional<agent::cluster::Process> process_;
     unsigned typed_{0};
 };

@@ -5,12 +5,12 @@
 #include <stdlib.h>
 #include <sys/socket.h>
 #include <sys/un.h>
-#include <unistd.h>
 
 #include <array>
 #include <cstddef>
 #include <cstring>
 
+#include "io/os/files/posix.hpp"
 #include "tests/e2e/harness/test_agent.hpp"
 #include "tests/io/temporary_directory.hpp"
 
@@ -26,31 +26,26 @@ public:
         std::memcpy(address.sun_path, name.data(), name.size());
         if (name.front() == '@') address.sun_path[0] = '\0';
         const auto size = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + name.size());
-        if (::bind(socket_, reinterpret_cast<const sockaddr*>(&address), size) != 0)
+        if (::bind(socket_.get(), reinterpret_cast<const sockaddr*>(&address), size) != 0)
             throw std::runtime_error{name + ": " + std::strerror(errno)};
         ::setenv("NOTIFY_SOCKET", name.c_str(), 1);
     }
-    ~NotifySocket() {
-        ::unsetenv("NOTIFY_SOCKET");
-        ::close(socket_);
-    }
-    NotifySocket(const NotifySocket&) = delete;
-    NotifySocket& operator=(const NotifySocket&) = delete;
+    ~NotifySocket() { ::unsetenv("NOTIFY_SOCKET"); }
 
     // Returns the first line of the next message.
     [[nodiscard]] std::string next() const {
         constexpr int timeout_ms = 60'000;
-        pollfd waited{socket_, POLLIN, 0};
+        pollfd waited{socket_.get(), POLLIN, 0};
         std::array<char, 4096> buffer{};
         if (::poll(&waited, 1, timeout_ms) != 1) return "nothing";
-        const ssize_t count = ::recv(socket_, buffer.data(), buffer.size(), 0);
+        const ssize_t count = ::recv(socket_.get(), buffer.data(), buffer.size(), 0);
         const std::string message{buffer.data(),
                                   static_cast<std::size_t>(std::max<ssize_t>(count, 0))};
         return message.substr(0, message.find('\n'));
     }
 
 private:
-    int socket_;
+    drivers::UniqueFd socket_;
 };
 
 class Service : public testing::TestWithParam<bool> {};
@@ -77,12 +72,8 @@ TEST(ServiceAlone, runs_even_if_the_notify_socket_is_missing) {
     ::setenv("NOTIFY_SOCKET", "/nowhere/notify", 1);
     LoneServer server{""};
     ::unsetenv("NOTIFY_SOCKET");
-    const auto log = [&] { return server.logged(); };
-    EXPECT_TRUE(eventually([&] {
-        return log().find("cannot notify the service manager: /nowhere/notify") !=
-               std::string::npos;
-    }));
-    EXPECT_TRUE(eventually([&] { return server.api().get("/v1/status/leader").has_value(); }));
+    EXPECT_TRUE(server.await_log("cannot notify the service manager: /nowhere/notify"));
+    EXPECT_TRUE(server.await_leader());
 }
 
 }  // namespace

@@ -13,6 +13,7 @@
 #include "tests/e2e/awkward/routes.hpp"
 #include "tests/e2e/awkward/subject.hpp"
 #include "tests/e2e/awkward/values.hpp"
+#include "tests/e2e/harness/texts.hpp"
 #include "tests/long_form.hpp"
 
 namespace drover::agent::awkward {
@@ -209,8 +210,8 @@ private:
         const std::string some =
             present.size() > 4 ? present.substr(1, present.size() - 2) : "\"a\"";
         const std::size_t times = std::min(long_list, long_list_bytes_max / some.size());
-        vary(location, {{"a long list", "[" + repeated(some + ",", times) + some + "]"}}, false,
-             as_it_is);
+        vary(location, {{"a long list", "[" + cluster::repeated(some + ",", times) + some + "]"}},
+             false, as_it_is);
     }
 
     TargetCluster& target_;

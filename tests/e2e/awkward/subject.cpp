@@ -7,6 +7,7 @@
 
 #include "engine/base/percent_encoding.hpp"
 #include "tests/e2e/awkward/values.hpp"
+#include "tests/e2e/harness/texts.hpp"
 
 namespace drover::agent::awkward {
 namespace {
@@ -15,6 +16,7 @@ using cluster::eventually;
 using cluster::items;
 using cluster::Json;
 using cluster::Machine;
+using cluster::replaced;
 using cluster::text;
 
 constexpr std::uint64_t job_slots = 6;  // the mutated jobs rotate through this many job IDs
@@ -43,12 +45,6 @@ operator { policy = "read" }
 
 void require(bool holds, const std::string& what) {
     if (!holds) throw std::runtime_error{what};
-}
-
-std::string replaced(std::string in, const std::string& name, const std::string& by) {
-    for (std::size_t at = 0; (at = in.find(name, at)) != std::string::npos; at += by.size())
-        in.replace(at, name.size(), by);
-    return in;
 }
 
 std::string first_id(const Json& list) {
@@ -117,15 +113,9 @@ RawResponse TargetCluster::send(const Machine& to, RawRequest request,
 
 Json TargetCluster::call(const std::string& method, const std::string& target,
                          const std::string& body) {
-    io::HttpClientOptions options;
-    options.address = cluster.server(0).url();
-    options.silence_timeout = cluster::patience;
-    if (!token_.empty()) options.headers.emplace_back("X-Nomad-Token", token_);
-    const auto client = io::HttpClient::create(options).value();
     io::HttpResponse last;
     const bool is_done = eventually([&] {
-        const auto response = client->request(method, expand(target), expand(body));
-        last = response ? *response : io::HttpResponse{0, {}, response.error().message};
+        last = cluster.server(0).send(method, expand(target), expand(body), token_);
         return last.status == 200 || !exited_agent().empty();
     });
     require(exited_agent().empty(), exited_agent() + " has ended");

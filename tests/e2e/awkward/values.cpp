@@ -3,15 +3,12 @@
 #include <array>
 #include <cstdio>
 
+#include "tests/e2e/harness/texts.hpp"
+
 namespace drover::agent::awkward {
 
 using namespace std::string_literals;
-
-std::string repeated(const std::string& part, std::size_t times) {
-    std::string all;
-    while (times-- > 0) all += part;
-    return all;
-}
+using cluster::repeated;
 
 const std::vector<Value>& texts() {
     // The two Japanese strings are offset by one byte, so truncation at any length splits a

@@ -18,7 +18,6 @@ struct Value {
 // Returns complete JSON values whose shape no field expects.
 [[nodiscard]] const std::vector<Value>& shapes();
 
-[[nodiscard]] std::string repeated(const std::string& part, std::size_t times);
 // Quotes the bytes as a JSON string, even if they are not valid UTF-8.
 [[nodiscard]] std::string json_string(const std::string& bytes);
 

@@ -2,7 +2,6 @@
 // second alongside 200 blocking queries, the median commit latency with and without that load (five
 // alternating runs), and the memory growth caused by listing all allocations.
 #include <benchmark/benchmark.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <mutex>
@@ -130,18 +129,9 @@ std::vector<std::string> fill(const Machine& server, std::size_t jobs) {
     return paths;
 }
 
-// Finds the server as the only child process of this benchmark.
-std::string status_file_of_server() {
-    const std::string own = std::to_string(::getpid());
-    return "/proc/" +
-           std::to_string(std::stoi(content_of("/proc/self/task/" + own + "/children"))) +
-           "/status";
-}
-
 void measure_list(benchmark::State& state, const Machine& server) {
-    const auto resident_mib = [status = status_file_of_server()] {
-        const std::string lines = content_of(status);
-        return std::stod(lines.substr(lines.find("VmRSS:") + 6)) / 1024;
+    const auto resident_mib = [&] {
+        return static_cast<double>(server.memory_kib("VmRSS")) / 1024;
     };
     const double before = resident_mib();
     double most = before, bytes = 0;

@@ -2,11 +2,8 @@
 // 10 s, half tcp and half http. Kernel time is included. The check targets run in the benchmark's
 // process.
 #include <benchmark/benchmark.h>
-#include <unistd.h>
 
 #include <atomic>
-#include <fstream>
-#include <sstream>
 
 #include "io/http/http_server.hpp"
 #include "tests/e2e/harness/test_agent.hpp"
@@ -16,16 +13,6 @@ namespace {
 
 constexpr int check_count = 10'000;
 constexpr std::chrono::seconds measured_time{60};
-
-double cpu_seconds_of(pid_t process) {
-    const std::string stat = content_of("/proc/" + std::to_string(process) + "/stat");
-    std::istringstream fields{stat.substr(stat.rfind(')') + 1)};
-    std::string skipped;
-    for (int i = 0; i < 11; ++i) fields >> skipped;
-    double user = 0, kernel = 0;
-    fields >> user >> kernel;
-    return (user + kernel) / static_cast<double>(::sysconf(_SC_CLK_TCK));
-}
 
 std::string job_with_checks(int allocations, const std::string& port) {
     std::string checks;
@@ -54,13 +41,11 @@ void checks_of_allocations(benchmark::State& bench) {
     DevMachine agent{
         "client {\n memory_total_mb = 100000\n cpu_total_compute = 10000\n"
         "disk_total_mb = 100000\n disk_free_mb = 100000\n}\n"};
-    const auto file = agent.directory() / "job.hcl";
-    std::ofstream{file} << job_with_checks(static_cast<int>(bench.range(0)),
-                                           target->address().substr(10));
+    const std::string file = agent.write(
+        "job.hcl", job_with_checks(static_cast<int>(bench.range(0)), target->address().substr(10)));
     std::string output;
     const auto is_healthy = [&] {
-        const auto deployment = agent.api().get("/v1/job/checked/deployment");
-        return deployment && text(*deployment, {"Status"}) == "successful";
+        return text(agent.get("/v1/job/checked/deployment"), {"Status"}) == "successful";
     };
     if (!agent.wait_until_ready() || agent.command({"job", "run", "-detach", file}, output) != 0 ||
         !eventually(is_healthy))
@@ -68,9 +53,9 @@ void checks_of_allocations(benchmark::State& bench) {
     pause_for(std::chrono::seconds{10});
     while (bench.KeepRunning()) {
         requests = 0;
-        const double before = cpu_seconds_of(agent.pid());
+        const double before = agent.cpu_seconds();
         pause_for(measured_time);
-        const double used = cpu_seconds_of(agent.pid()) - before;
+        const double used = agent.cpu_seconds() - before;
         const auto seconds = static_cast<double>(measured_time.count());
         bench.counters["core%"] = 100 * used / seconds;
         bench.counters["http/s"] = requests / seconds;

@@ -58,10 +58,9 @@ bool prepare(SecuredCluster& agents, const SecurityOptions& security) {
         (void)agents[0].send(
             "POST", "/v1/acl/policy/jobs",
             R"({"Name": "jobs", "Rules": "namespace \"default\" { policy = \"write\" }"})");
-        const auto made =
-            agents[0].send("POST", "/v1/acl/token", R"({"Type": "client", "Policies": ["jobs"]})");
-        agents[0].token =
-            cluster::text(schema::parse_json(made.body).value_or(cluster::Json{}), {"SecretID"});
+        agents[0].token = cluster::text(
+            agents[0].json("POST", "/v1/acl/token", R"({"Type": "client", "Policies": ["jobs"]})"),
+            {"SecretID"});
     }
     return cluster::eventually([&] { return rate_of(agents[0], true) > 0; });
 }

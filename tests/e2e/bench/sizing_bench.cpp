@@ -73,13 +73,6 @@ BENCHMARK(sizing)
     ->Iterations(1)
     ->Unit(benchmark::kSecond);
 
-double cpu_seconds(const Machine& server) {
-    clockid_t clock{};
-    timespec time{};
-    if (::clock_getcpuclockid(server.pid(), &clock) == 0) ::clock_gettime(clock, &time);
-    return static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_nsec) / 1e9;
-}
-
 // Returns the seconds that it has waited, or nothing after two of the longest heartbeat intervals.
 std::optional<double> seconds_until(const std::function<bool()>& holds) {
     const auto began = Clock::now();
@@ -98,7 +91,7 @@ double nodes_changed_since(const Machine& server, std::uint64_t index) {
 }
 
 std::size_t allocations_that_are(const Machine& server, std::string_view status) {
-    const Json jobs = server.api().get("/v1/jobs").value_or(Json{});
+    const Json jobs = server.get("/v1/jobs");
     std::size_t count = 0;
     for (const Json& job : items(jobs))
         count += number(job, {"JobSummary", "Summary", "g", status});
@@ -125,12 +118,11 @@ const Machine* kill_leader(benchmark::State& state, Servers& servers, Fleet& fle
 
 bool lose_third(benchmark::State& state, const Machine& leader, Fleet& fleet) {
     const auto lost = static_cast<std::size_t>(state.range(0)) / 3;
-    const double cpu_before = cpu_seconds(leader);
+    const double cpu_before = leader.cpu_seconds();
     fleet.lose(lost);
     const auto noticed = seconds_until([&] {
         pause_for(std::chrono::seconds{1});
-        return items(leader.api().get("/v1/nodes?filter=Status%3D%3Ddown").value_or(Json{}))
-                   .size() == lost;
+        return items(leader.get("/v1/nodes?filter=Status%3D%3Ddown")).size() == lost;
     });
     const auto replaced = seconds_until([&] {
         const auto waiting = leader.api().get("/v1/evaluations?status=pending&per_page=1");
@@ -140,7 +132,7 @@ bool lose_third(benchmark::State& state, const Machine& leader, Fleet& fleet) {
     state.counters["all_down_s"] = noticed.value_or(0);
     state.counters["then_replaced_s"] = replaced.value_or(0);
     state.counters["lost_allocations"] = static_cast<double>(allocations_that_are(leader, "Lost"));
-    state.counters["leader_cpu_s"] = cpu_seconds(leader) - cpu_before;
+    state.counters["leader_cpu_s"] = leader.cpu_seconds() - cpu_before;
     state.counters["peak_MiB"] = memory_mib(leader, "VmHWM");
     return noticed && replaced;
 }

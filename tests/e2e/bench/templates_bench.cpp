@@ -1,7 +1,6 @@
 // Measures how quickly a scaled job appears in a proxy's template, and the CPU cost of idle
 // templates.
 #include <benchmark/benchmark.h>
-#include <time.h>
 
 #include <algorithm>
 
@@ -27,15 +26,6 @@ void scaling_reaches_the_proxy(benchmark::State& state) {
     }
 }
 BENCHMARK(scaling_reaches_the_proxy)->Iterations(1)->UseManualTime()->Unit(benchmark::kSecond);
-
-// Returns the agent's CPU time, including kernel time.
-double processor_seconds(const Machine& machine) {
-    clockid_t clock{};
-    timespec used{};
-    if (::clock_getcpuclockid(machine.pid(), &clock) != 0 || ::clock_gettime(clock, &used) != 0)
-        throw std::runtime_error{machine.name() + " has ended"};
-    return static_cast<double>(used.tv_sec) + static_cast<double>(used.tv_nsec) / 1e9;
-}
 
 // The job uses the mock driver, which starts no processes, so one machine can run thousands of
 // tasks.
@@ -68,17 +58,17 @@ void quiet_minute(benchmark::State& state) {
         }
         state.counters["start_s"] = std::chrono::duration<double>{Clock::now() - began}.count();
         pause_for(std::chrono::seconds{state.range(2)});
-        const double server = processor_seconds(agents.server());
-        const double node = processor_seconds(agents.node());
+        const double server = agents.server().cpu_seconds();
+        const double node = agents.node().cpu_seconds();
         pause_for(std::chrono::minutes{1});
-        const double of_server = processor_seconds(agents.server()) - server;
-        const double of_node = processor_seconds(agents.node()) - node;
+        const double of_server = agents.server().cpu_seconds() - server;
+        const double of_node = agents.node().cpu_seconds() - node;
         state.SetIterationTime(of_server + of_node);
         state.counters["server_percent"] = of_server / 0.6;
         state.counters["node_percent"] = of_node / 0.6;
 
         // Change a variable to confirm that the templates were idle but still watching.
-        Json::Array changed = agents.allocations("watchers");
+        Json::Array changed = agents.server().allocations("watchers");
         std::erase_if(changed, [&](const Json& one) {
             return are_distinct && !text(one, {"Name"}).ends_with("[0]");
         });

@@ -9,33 +9,27 @@
 
 #include <array>
 #include <filesystem>
-#include <fstream>
 
+#include "engine/base/strings.hpp"
 #include "tests/e2e/harness/cluster.hpp"
+#include "tests/e2e/harness/job_file.hpp"
 
 namespace drover::agent::cluster {
 namespace {
 
 namespace fs = std::filesystem;
 
-const char* const job_file = R"(
-job "web" {
-  group "web" {
-    task "server" {
-      driver = "raw_exec"
-      config {
-        command = "/bin/sh"
-        args    = ["-c", "echo ready; exec sleep 3600"]
-      }
+const JobFile web_job{.id = "web",
+                      .script = "echo ready; exec sleep 3600",
+                      .in_task = R"(
       env { COLOUR = "blue" }
       resources { cpu = 20 }
       action "greet" {
         command = "/bin/sh"
         args    = ["-c", "echo hello $COLOUR; exit 4"]
-      }
-    }
-  }
-})";
+      })",
+                      .group = "web",
+                      .task = "server"};
 
 // Runs a command on a pseudo-terminal, as an interactive user would.
 class TerminalSession {
@@ -117,19 +111,11 @@ protected:
     struct Site {
         Site() {
             cluster.start();
-            std::ofstream{root / "web.nomad.hcl"} << job_file;
-            EXPECT_TRUE(eventually([&] {
-                std::string output;
-                return cluster.server(0).command(
-                           {"job", "run", "-detach", (root / "web.nomad.hcl").string()}, output) ==
-                       0;
-            }));
-            EXPECT_TRUE(eventually([&] {
-                const auto all = cluster.server(0).api().get("/v1/allocations");
-                if (!all || items(*all).empty()) return false;
-                allocation = text(items(*all).front(), {"ID"});
-                return text(items(*all).front(), {"ClientStatus"}) == "running";
-            }));
+            const Machine& server = cluster.server(0);
+            EXPECT_TRUE(server.await_leader());
+            server.run_job(web_job.hcl());
+            EXPECT_TRUE(server.await_allocations("web", 1, R"("ClientStatus":"running")"));
+            allocation = text(server.first_allocation("web"), {"ID"});
         }
 
         Cluster cluster{OnLoopback{.clients = 2}};
@@ -174,10 +160,9 @@ TEST_F(AllocExec, large_input_and_output_arrive_unchanged) {
         ASSERT_EQ(run({"/bin/sh", "-c", "head -c 20000001 /dev/urandom > " + input.string()},
                       site_->root, output),
                   0);
-        std::string command;
-        for (const auto& word : exec(*machine, {"web", "cat"})) command += word + " ";
+        const std::string command = joined(exec(*machine, {"web", "cat"}), " ");
         EXPECT_EQ(run({"/bin/sh", "-c",
-                       command + "< " + input.string() + " > " + back.string() + " && cmp " +
+                       command + " < " + input.string() + " > " + back.string() + " && cmp " +
                            input.string() + " " + back.string()},
                       site_->root, output),
                   0)
@@ -236,28 +221,23 @@ TEST_F(AllocExec, reports_an_unknown_command_or_task_in_one_line) {
 
 TEST_F(AllocExec, lists_and_runs_job_actions) {
     for (const Machine* machine : site_->cluster.machines()) {
-        std::string output;
-        EXPECT_EQ(machine->command({"job", "action", "-job=web"}, output), 0);
+        const std::string output = machine->cli({"job", "action", "-job=web"});
         EXPECT_NE(output.find("greet   web         server"), std::string::npos) << output;
-        output.clear();
-        EXPECT_EQ(machine->command({"job", "action", "-job=web", "greet"}, output), 4);
-        EXPECT_EQ(output, "hello blue\n");
+        EXPECT_EQ(machine->cli({"job", "action", "-job=web", "greet"}, 4), "hello blue\n");
     }
 }
 
 TEST_F(AllocExec, every_agent_reports_resource_usage) {
-    const auto allocation =
-        site_->cluster.server(0).api().get("/v1/allocation/" + site_->allocation);
-    ASSERT_TRUE(allocation);
-    const std::string node = text(*allocation, {"NodeID"});
+    const Json allocation =
+        site_->cluster.server(0).json("GET", "/v1/allocation/" + site_->allocation);
+    const std::string node = text(allocation, {"NodeID"});
     for (const Machine* machine : site_->cluster.machines()) {
-        const auto use =
-            machine->api().get("/v1/client/allocation/" + site_->allocation + "/stats");
-        ASSERT_TRUE(use) << machine->name();
-        EXPECT_GT(number(*use, {"Tasks", "server", "ResourceUsage", "MemoryStats", "RSS"}), 0U);
-        const auto host = machine->api().get("/v1/client/stats?node_id=" + node);
-        ASSERT_TRUE(host) << machine->name();
-        EXPECT_GT(number(*host, {"Memory", "Total"}), 0U);
+        SCOPED_TRACE(machine->name());
+        const Json use =
+            machine->json("GET", "/v1/client/allocation/" + site_->allocation + "/stats");
+        EXPECT_GT(number(use, {"Tasks", "server", "ResourceUsage", "MemoryStats", "RSS"}), 0U);
+        const Json host = machine->json("GET", "/v1/client/stats?node_id=" + node);
+        EXPECT_GT(number(host, {"Memory", "Total"}), 0U);
     }
 }
 

@@ -2,27 +2,21 @@
 // deleted them.
 #include <gtest/gtest.h>
 
-#include <fstream>
-
 #include "tests/e2e/harness/test_agent.hpp"
+#include "tests/e2e/harness/texts.hpp"
 
 namespace drover::agent::cluster {
 namespace {
 
 namespace fs = std::filesystem;
 
-// Counts the node registrations in the agent's log. A node may register again while it runs.
-int registrations(const Machine& machine) {
-    std::ifstream log{machine.log()};
-    int count = 0;
-    for (std::string line; std::getline(log, line);) {
-        if (line.find("node registered") != std::string::npos) ++count;
-    }
-    return count;
+// A node may register again while it runs.
+std::size_t registrations(const Machine& machine) {
+    return occurrences(machine.logged(), "node registered");
 }
 
 bool start_and_register(Machine& machine) {
-    const int before = registrations(machine);
+    const std::size_t before = registrations(machine);
     machine.start();
     return eventually([&] { return registrations(machine) > before; });
 }

@@ -4,6 +4,7 @@
 
 #include "engine/schema/client_state.pb.h"
 #include "io/store/store.hpp"
+#include "tests/e2e/harness/job_file.hpp"
 #include "tests/e2e/harness/test_agent.hpp"
 
 namespace drover::agent::cluster {
@@ -11,36 +12,14 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr const char* job_file = R"(
-job "once" {
-  type = "batch"
-  group "once" {
-    restart {
-      attempts = 0
-      mode     = "fail"
-    }
-    reschedule {
-      attempts  = 0
-      unlimited = false
-    }
-    task "once" {
-      driver = "raw_exec"
-      template {
-        data        = "as it was"
-        destination = "local/told"
-      }
-      config {
-        command = "/bin/sh"
-        args    = ["-c", "echo $$; while [ ! -e go ]; do sleep 0.05; done; exit 7"]
-      }
-      resources {
-        cpu    = 20
-        memory = 16
-      }
-    }
-  }
-}
-)";
+const JobFile single_attempt{
+    .id = "once",
+    .script = "echo $$; while [ ! -e go ]; do sleep 0.05; done; exit 7",
+    .in_job = batch_type,
+    .in_group = no_restarts + no_rescheduling,
+    .in_task = resources_block(20, 16) +
+               "template {\n data = \"as it was\"\n destination = \"local/told\"\n}",
+    .task = "once"};
 
 // Rewinds the stored task record to the stage before the start was recorded.
 void forget_the_start(const std::string& data) {
@@ -67,16 +46,11 @@ void forget_the_start(const std::string& data) {
 
 TEST(KilledAgent, ReattachesToATaskWhoseStartWasNotStored) {
     TestAgent machine{server_block() + client_block() + raw_exec_block};
-    std::ofstream{machine.directory() / "once.nomad"} << job_file;
-    std::string output;
-    ASSERT_TRUE(eventually([&] {
-        return machine.command(
-                   {"job", "run", "-detach", (machine.directory() / "once.nomad").string()},
-                   output) == 0;
-    })) << output;
+    ASSERT_TRUE(machine.await_leader());
+    machine.run_job(single_attempt.hcl());
     const auto allocation = [&] {
-        const auto all = machine.api().get("/v1/job/once/allocations");
-        return all && items(*all).size() == 1 ? items(*all).front() : Json{};
+        const Json::Array all = machine.allocations("once");
+        return all.size() == 1 ? all.front() : Json{};
     };
     ASSERT_TRUE(eventually([&] { return text(allocation(), {"ClientStatus"}) == "running"; }));
     const fs::path folder = machine.data() / "alloc" / text(allocation(), {"ID"});
@@ -95,10 +69,9 @@ TEST(KilledAgent, ReattachesToATaskWhoseStartWasNotStored) {
     EXPECT_TRUE(eventually([&] { return text(allocation(), {"ClientStatus"}) == "running"; }));
     std::ofstream{folder / "once" / "go"};
     EXPECT_TRUE(eventually([&] { return text(allocation(), {"ClientStatus"}) == "failed"; }));
-    const auto whole = machine.api().get("/v1/allocation/" + text(allocation(), {"ID"}));
-    ASSERT_TRUE(whole.has_value());
-    EXPECT_NE(schema::print_json(*whole).find("\"ExitCode\":7"), std::string::npos)
-        << schema::print_json(*whole);
+    const std::string whole =
+        machine.send("GET", "/v1/allocation/" + text(allocation(), {"ID"})).body;
+    EXPECT_TRUE(mentions(whole, R"("ExitCode":7)")) << whole;
     EXPECT_EQ(content_of(log), process) << "it has run once";
 }
 

@@ -1,43 +1,26 @@
 // Tests that a dev agent has few threads, also while many tasks wait.
 #include <gtest/gtest.h>
 
-#include <algorithm>
 #include <csignal>
 #include <filesystem>
 #include <fstream>
 #include <vector>
 
 #include "io/http/http_server.hpp"
+#include "tests/e2e/harness/job_file.hpp"
 #include "tests/e2e/harness/test_agent.hpp"
 #include "tests/io/waiting.hpp"
 
 namespace drover::agent::cluster {
 namespace {
 
-std::ptrdiff_t thread_count_of(DevMachine& agent) {
-    const auto folder = "/proc/" + std::to_string(agent.pid()) + "/task";
-    return std::distance(std::filesystem::directory_iterator{folder}, {});
-}
-
-Json job_with_download(int count, const std::string& url) {
-    const Json task =
-        Json::Object{{"Name", "t"},
-                     {"Driver", "mock_driver"},
-                     {"Resources", Json::Object{{"CPU", 1}, {"MemoryMB", 10}}},
-                     {"LogConfig", Json::Object{{"MaxFiles", 1}, {"MaxFileSizeMB", 1}}},
-                     {"Artifacts", Json::Array{Json{Json::Object{{"GetterSource", url}}}}}};
-    const Json group = Json::Object{{"Name", "g"},
-                                    {"Count", count},
-                                    {"EphemeralDisk", Json::Object{{"SizeMB", 10}}},
-                                    {"Tasks", Json::Array{task}}};
-    return Json::Object{{"Job", Json::Object{{"ID", "slow"}, {"TaskGroups", Json::Array{group}}}}};
-}
-
-std::ptrdiff_t downloading_tasks(const DevMachine& agent) {
-    const Json all = agent.api().get("/v1/job/slow/allocations").value_or(Json{});
-    return std::ranges::count_if(items(all), [](const Json& one) {
-        return schema::print_json(one).find("downloading artifacts") != std::string::npos;
-    });
+std::string job_with_download(int count, const io::HttpServer& server) {
+    const std::string artifact = "artifact { source = \"http://" + server.address() + "/file\" }";
+    return JobFile{.id = "slow",
+                   .in_group = small_disk + "count = " + std::to_string(count),
+                   .in_task = resources_block(1, 10) + small_logs + artifact,
+                   .driver = "mock_driver"}
+        .hcl();
 }
 
 bool is_getter(pid_t process) {
@@ -68,15 +51,11 @@ TEST(DevAgent, has_16_threads_when_idle_and_32_while_500_tasks_wait_for_a_downlo
                         }).value();
     DevMachine agent{"client {\n memory_total_mb = 10000\n gc_max_allocs = 1000\n}\n"};
     ASSERT_TRUE(agent.wait_until_ready());
-    EXPECT_TRUE(eventually([&] { return thread_count_of(agent) <= 16; })) << thread_count_of(agent);
+    EXPECT_TRUE(eventually([&] { return agent.thread_count() <= 16; })) << agent.thread_count();
 
-    const std::string url = "http://" + silent->address() + "/file";
-    ASSERT_EQ(agent.api().register_job(job_with_download(500, url)).fate, Written::Fate::done);
-    ASSERT_TRUE(eventually([&] {
-        pause_for(std::chrono::milliseconds{200});
-        return downloading_tasks(agent) == 500;
-    })) << downloading_tasks(agent);
-    EXPECT_TRUE(eventually([&] { return thread_count_of(agent) <= 32; })) << thread_count_of(agent);
+    agent.run_job(job_with_download(500, *silent));
+    ASSERT_TRUE(agent.await_allocations("slow", 500, "downloading artifacts"));
+    EXPECT_TRUE(eventually([&] { return agent.thread_count() <= 32; })) << agent.thread_count();
 }
 
 // The thread that starts the download's process exits a second later.
@@ -86,8 +65,7 @@ TEST(DevAgent, keeps_a_download_for_as_long_as_it_lives_and_no_longer) {
         io::HttpServer::start({}, [&](const auto&, const auto& to) { requests.add(to); }).value();
     DevMachine agent{""};
     ASSERT_TRUE(agent.wait_until_ready());
-    const std::string url = "http://" + silent->address() + "/file";
-    ASSERT_EQ(agent.api().register_job(job_with_download(1, url)).fate, Written::Fate::done);
+    agent.run_job(job_with_download(1, *silent));
     ASSERT_TRUE(requests.wait_for_count(1));
     const pid_t getter = getter_of(agent.pid());
     ASSERT_NE(getter, 0);

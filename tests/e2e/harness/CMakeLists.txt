@@ -6,7 +6,7 @@ target_link_libraries(guest_machine PRIVATE drivers project_warnings)
 # Child processes, and machines that are network namespaces.
 add_library(agent_hosts STATIC first_process.cpp process.cpp site.cpp tools.cpp wire.cpp)
 target_include_directories(agent_hosts PUBLIC ${PROJECT_SOURCE_DIR})
-target_link_libraries(agent_hosts PRIVATE project_warnings)
+target_link_libraries(agent_hosts PUBLIC io_os PRIVATE project_warnings)
 
 # Agents and clusters of the built program.
 add_library(agent_cluster STATIC api.cpp cluster.cpp fleet.cpp leader_gap.cpp machine.cpp

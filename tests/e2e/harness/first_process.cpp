@@ -75,10 +75,10 @@ bool set_up_network() noexcept {
 pid_t start(const std::string& name) {
     int ends[2];
     if (::pipe2(ends, O_CLOEXEC) != 0) throw_errno("pipe", errno);
-    const Descriptor reading{ends[0]};
+    const UniqueFd reading{ends[0]};
     pid_t pid = -1;
     {
-        const Descriptor writing{ends[1]};
+        const UniqueFd writing{ends[1]};
         pid = static_cast<pid_t>(
             ::syscall(SYS_clone, namespaces | SIGCHLD, nullptr, nullptr, nullptr, nullptr));
         if (pid == 0) init_main(name.c_str(), writing.get());
@@ -97,10 +97,6 @@ int handle_of(pid_t pid) {
 }
 
 }  // namespace
-
-Descriptor::~Descriptor() {
-    if (number_ >= 0) ::close(number_);
-}
 
 InitProcess::InitProcess(const std::string& host_name)
     : pid_{start(host_name)}, handle_{handle_of(pid_)} {}

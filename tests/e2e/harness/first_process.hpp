@@ -8,26 +8,12 @@
 
 #include <filesystem>
 #include <string>
-#include <utility>
+
+#include "io/os/files/posix.hpp"
 
 namespace drover::agent::hosts {
 
-// Owns a file descriptor and closes it on destruction. Callers open it with close-on-exec.
-class Descriptor {
-public:
-    explicit Descriptor(int number) : number_{number} {}
-    ~Descriptor();
-    Descriptor(Descriptor&& other) noexcept : number_{std::exchange(other.number_, -1)} {}
-    Descriptor& operator=(Descriptor&& other) noexcept {
-        std::swap(number_, other.number_);
-        return *this;
-    }
-
-    [[nodiscard]] int get() const { return number_; }
-
-private:
-    int number_;
-};
+using drivers::UniqueFd;
 
 class InitProcess {
 public:
@@ -50,7 +36,7 @@ public:
 private:
     friend class PidNamespaceScope;
     pid_t pid_{-1};
-    Descriptor handle_;
+    UniqueFd handle_;
 };
 
 // While this object exists, processes that this thread forks start in the host's PID namespace. A
@@ -63,7 +49,7 @@ public:
     PidNamespaceScope& operator=(const PidNamespaceScope&) = delete;
 
 private:
-    Descriptor own_;
+    UniqueFd own_;
 };
 
 }  // namespace drover::agent::hosts

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 #include <signal.h>
+#include <time.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -116,6 +117,11 @@ bool Machine::await_log(const std::string& part) const {
     return eventually([&] { return mentions(logged(), part); });
 }
 
+std::string Machine::write(const std::string& name, const std::string& content) const {
+    std::ofstream{directory_ / name, std::ios::binary} << content;
+    return directory_ / name;
+}
+
 bool Machine::await_leader() const {
     return eventually([&] { return !text(get("/v1/status/leader"), {}).empty(); });
 }
@@ -160,6 +166,10 @@ std::string Machine::cli(std::vector<std::string> arguments, int code, int words
     return output;
 }
 
+void Machine::run_job(const std::string& hcl) const {
+    cli({"job", "run", "-detach", write("job.hcl", hcl)});
+}
+
 bool Machine::has_process(pid_t number) const {
     const fs::path process = "/proc/" + std::to_string(number);
     return fs::exists(host_ == nullptr ? process : host_->first_process().host_path(process));
@@ -170,6 +180,18 @@ void Machine::kill() { process_.reset(); }
 std::size_t Machine::memory_kib(const std::string& field) const {
     const std::string status = content_of("/proc/" + std::to_string(pid()) + "/status");
     return std::stoul(status.substr(status.find(field + ":")).substr(field.size() + 1));
+}
+
+std::ptrdiff_t Machine::thread_count() const {
+    return std::distance(fs::directory_iterator{"/proc/" + std::to_string(pid()) + "/task"}, {});
+}
+
+double Machine::cpu_seconds() const {
+    clockid_t clock{};
+    timespec used{};
+    if (::clock_getcpuclockid(pid(), &clock) != 0 || ::clock_gettime(clock, &used) != 0)
+        throw std::runtime_error{name_ + " has ended"};
+    return static_cast<double>(used.tv_sec) + static_cast<double>(used.tv_nsec) / 1e9;
 }
 
 std::unique_ptr<io::HttpClient> Machine::connect(const std::string& as) const {
@@ -200,6 +222,23 @@ Json Machine::json(const std::string& method, const std::string& target,
     const io::HttpResponse response = send(method, target, body);
     EXPECT_EQ(response.status, 200U) << target << ": " << response.body;
     return schema::parse_json(response.body).value_or(Json{});
+}
+
+Json::Array Machine::allocations(const std::string& job) const {
+    return items(get("/v1/job/" + job + "/allocations"));
+}
+
+Json Machine::first_allocation(const std::string& job) const {
+    const Json::Array all = allocations(job);
+    return all.empty() ? Json{} : all.front();
+}
+
+bool Machine::await_allocations(const std::string& job, int count, const std::string& part) const {
+    const auto has_part = [&](const Json& one) { return mentions(schema::print_json(one), part); };
+    return eventually([&] {
+        pause_for(std::chrono::milliseconds{100});
+        return std::ranges::count_if(allocations(job), has_part) == count;
+    });
 }
 
 bool Machine::try_bootstrap() {

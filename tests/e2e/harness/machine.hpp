@@ -53,6 +53,8 @@ public:
     [[nodiscard]] std::filesystem::path data() const { return directory_ / "data"; }
     [[nodiscard]] std::string logged() const { return content_of(log()); }
     [[nodiscard]] bool await_log(const std::string& part) const;
+    // Writes a file into directory(), and returns its path.
+    std::string write(const std::string& name, const std::string& content) const;
 
     void start(const std::string& program = tested_program());
     // If it runs, it must first stop in order.
@@ -82,6 +84,8 @@ public:
     // Expects the exit code `code` of a command, and returns its output. -address and -token are
     // inserted after the first `words` arguments.
     std::string cli(std::vector<std::string> arguments, int code = 0, int words = 2) const;
+    // Expects `job run -detach` to accept this text of a job file.
+    void run_job(const std::string& hcl) const;
     [[nodiscard]] bool runs() { return process_ && process_->runs(); }
     [[nodiscard]] pid_t pid() const { return process_->pid(); }
     [[nodiscard]] Api api(std::chrono::seconds timeout = std::chrono::seconds{20}) const {
@@ -91,6 +95,9 @@ public:
     [[nodiscard]] bool has_process(pid_t number) const;
     // A figure of its /proc/PID/status, such as "VmRSS" or the peak "VmHWM".
     [[nodiscard]] std::size_t memory_kib(const std::string& field) const;
+    [[nodiscard]] std::ptrdiff_t thread_count() const;
+    // Includes the time in the kernel. Throws if the agent has ended.
+    [[nodiscard]] double cpu_seconds() const;
 
     // The requests below carry the token `as`, or `token` if that is empty.
     [[nodiscard]] std::unique_ptr<io::HttpClient> connect(const std::string& as = {}) const;
@@ -102,6 +109,12 @@ public:
     // Fails the test unless the status is 200.
     Json json(const std::string& method, const std::string& target,
               const std::string& body = {}) const;
+    [[nodiscard]] Json::Array allocations(const std::string& job) const;
+    // Returns null if the job has none.
+    [[nodiscard]] Json first_allocation(const std::string& job) const;
+    // Waits until the JSON of exactly `count` of the job's allocations contains `part`.
+    [[nodiscard]] bool await_allocations(const std::string& job, int count,
+                                         const std::string& part) const;
     // Both bootstrap the ACL system, and set `token` to the management token.
     [[nodiscard]] bool try_bootstrap();
     void bootstrap();

@@ -21,7 +21,7 @@ std::string shop_job(const std::string& role, int count, const std::string& in_g
 
 int passing(const TwoAgents& agents, const std::string& job) {
     int count = 0;
-    for (const Json& one : agents.allocations(job)) {
+    for (const Json& one : agents.server().allocations(job)) {
         const Json checks = agents.get("/v1/client/allocation/" + text(one, {"ID"}) + "/checks");
         count += schema::print_json(checks).find("\"success\"") != std::string::npos ? 1 : 0;
     }

@@ -144,7 +144,7 @@ std::vector<pid_t> Host::processes() const {
 
 std::string Site::refusal() {
     static const std::string why = [] {
-        const Descriptor outside{own_network()};
+        const UniqueFd outside{own_network()};
         if (::unshare(CLONE_NEWNET) != 0) {
             return std::string{"no hosts can be made here: "} + std::strerror(errno) +
                    " (run the tests as root)";

@@ -101,7 +101,7 @@ private:
     void apply_losses() const;
     void write_hosts_files() const;
 
-    Descriptor outside_;
+    UniqueFd outside_;
     unsigned hosts_made_{0};
     unsigned addresses_given_{0};
     std::list<Host> hosts_;

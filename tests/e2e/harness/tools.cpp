@@ -13,33 +13,29 @@
 #include <stdexcept>
 #include <utility>
 
+#include "engine/base/strings.hpp"
+
 namespace drover::agent::hosts {
 namespace {
 
 // Creates an in-memory file, for use as a program's input or output.
-Descriptor file_with(const std::string& text) {
-    Descriptor file{::memfd_create("drover-test-tool", MFD_CLOEXEC)};
+UniqueFd file_with(const std::string& text) {
+    UniqueFd file{::memfd_create("drover-test-tool", MFD_CLOEXEC)};
     if (::write(file.get(), text.data(), text.size()) != static_cast<ssize_t>(text.size()) ||
         ::lseek(file.get(), 0, SEEK_SET) != 0)
         throw std::runtime_error{std::string{"no file in memory: "} + std::strerror(errno)};
     return file;
 }
 
-std::string content_of(const Descriptor& file) {
+std::string content_of(const UniqueFd& file) {
     std::string text(4096, '\0');
     const ssize_t size = ::pread(file.get(), text.data(), text.size(), 0);
     text.resize(static_cast<std::size_t>(size < 0 ? 0 : size));
     return text;
 }
 
-std::string command_line(const std::vector<std::string>& command) {
-    std::string text;
-    for (const auto& part : command) text += (text.empty() ? "" : " ") + part;
-    return text;
-}
-
-pid_t spawn(const std::vector<std::string>& command, const Descriptor& input,
-            const Descriptor& output, const InitProcess* host = nullptr) {
+pid_t spawn(const std::vector<std::string>& command, const UniqueFd& input, const UniqueFd& output,
+            const InitProcess* host = nullptr) {
     std::vector<char*> arguments;
     for (const auto& one : command) arguments.push_back(const_cast<char*>(one.c_str()));
     arguments.push_back(nullptr);
@@ -54,29 +50,29 @@ pid_t spawn(const std::vector<std::string>& command, const Descriptor& input,
     ::_exit(127);
 }
 
-std::pair<Descriptor, Descriptor> make_pipe() {
+std::pair<UniqueFd, UniqueFd> make_pipe() {
     int ends[2];
     if (::pipe2(ends, O_CLOEXEC) != 0)
         throw std::runtime_error{std::string{"no pipe: "} + std::strerror(errno)};
-    return {Descriptor{ends[0]}, Descriptor{ends[1]}};
+    return {UniqueFd{ends[0]}, UniqueFd{ends[1]}};
 }
 
 }  // namespace
 
 void run_tool(const std::vector<std::string>& command, const std::string& input) {
-    const Descriptor given = file_with(input);
-    const Descriptor output = file_with("");
+    const UniqueFd given = file_with(input);
+    const UniqueFd output = file_with("");
     int status = -1;
     ::waitpid(spawn(command, given, output), &status, 0);
     if (status == 0) return;
     const bool missing = WIFEXITED(status) && WEXITSTATUS(status) == 127;
-    throw std::runtime_error{command_line(command) + ": " +
+    throw std::runtime_error{joined(command, " ") + ": " +
                              (missing ? "is not installed; run `make deps`" : content_of(output)) +
                              "\n" + input};
 }
 
 Tool::Tool(const std::vector<std::string>& command, const InitProcess& host)
-    : input_{-1}, output_{file_with("")} {
+    : output_{file_with("")} {
     auto [reading, writing] = make_pipe();
     pid_ = spawn(command, reading, output_, &host);
     input_ = std::move(writing);

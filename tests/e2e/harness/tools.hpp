@@ -26,7 +26,7 @@ public:
     [[nodiscard]] std::string output() const;
 
 private:
-    Descriptor input_, output_;
+    UniqueFd input_, output_;
     pid_t pid_{-1};
 };
 
@@ -39,7 +39,7 @@ public:
     NetworkNamespaceScope& operator=(const NetworkNamespaceScope&) = delete;
 
 private:
-    Descriptor own_;
+    UniqueFd own_;
 };
 
 }  // namespace drover::agent::hosts

@@ -42,14 +42,10 @@ void TwoAgents::scale(const std::string& job, int count) const {
         Json::Object{{"Count", count}, {"Target", Json::Object{{"Group", "g"}}}});
 }
 
-Json::Array TwoAgents::allocations(const std::string& job) const {
-    return items(get("/v1/job/" + job + "/allocations"));
-}
-
 std::size_t TwoAgents::running(const std::string& job) const {
-    return static_cast<std::size_t>(std::ranges::count_if(allocations(job), [](const Json& one) {
-        return text(one, {"TaskStates", "t", "State"}) == "running";
-    }));
+    return static_cast<std::size_t>(std::ranges::count_if(
+        server_.allocations(job),
+        [](const Json& one) { return text(one, {"TaskStates", "t", "State"}) == "running"; }));
 }
 
 std::string TwoAgents::file(const Json& allocation, const std::string& path) const {

@@ -16,6 +16,7 @@ public:
     explicit TwoAgents(bool has_acl, const std::string& client_settings = "");
 
     [[nodiscard]] Machine& server() { return server_; }
+    [[nodiscard]] const Machine& server() const { return server_; }
     [[nodiscard]] Machine& node() { return node_; }
     [[nodiscard]] std::uint16_t dns_port() const { return dns_.first(); }
 
@@ -27,7 +28,6 @@ public:
     void scale(const std::string& job, int count) const;
 
     [[nodiscard]] Json get(const std::string& target) const { return server_.get(target); }
-    [[nodiscard]] Json::Array allocations(const std::string& job) const;
     [[nodiscard]] std::size_t running(const std::string& job) const;
     // file() reads a file in the directory of task "t". events() returns that task's events, one
     // per line.

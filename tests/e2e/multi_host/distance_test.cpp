@@ -1,13 +1,11 @@
 // Tests a cluster whose servers are connected by high-latency links.
-#include <arpa/inet.h>
 #include <gtest/gtest.h>
-#include <netinet/in.h>
-#include <sys/socket.h>
 
 #include <algorithm>
 #include <iostream>
 
 #include "tests/e2e/harness/cluster.hpp"
+#include "tests/e2e/harness/raw_connection.hpp"
 #include "tests/e2e/harness/tools.hpp"
 
 namespace drover::agent::hosts {
@@ -21,14 +19,8 @@ constexpr int reads = 5;
 // Measures the round-trip time as the duration of a TCP connect.
 Milliseconds round_trip(const Host& from, const Host& to) {
     const NetworkNamespaceScope scope{from.first_process()};
-    const Descriptor socket{::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)};
-    sockaddr_in address{};
-    address.sin_family = AF_INET;
-    address.sin_port = htons(4647);
-    EXPECT_EQ(::inet_pton(AF_INET, to.address().c_str(), &address.sin_addr), 1);
     const auto began = Clock::now();
-    EXPECT_EQ(::connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address),
-              0);
+    const RawConnection connection{4647, "", {.to = to.address()}};
     return Clock::now() - began;
 }
 
@@ -49,8 +41,7 @@ Milliseconds consistent_read(const Host& host) {
 }
 
 std::uint64_t term(const Machine& server) {
-    const auto state = server.api().get("/v1/operator/raft/state");
-    return state ? number(*state, {"Term"}) : 0;
+    return number(server.get("/v1/operator/raft/state"), {"Term"});
 }
 
 TEST(Distance, at_300_ms_reads_take_at_most_three_round_trips_and_the_leader_stays) {

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/e2e/harness/cluster.hpp"
+#include "tests/e2e/harness/job_file.hpp"
 
 namespace drover::agent::hosts {
 namespace {
@@ -11,23 +12,12 @@ namespace {
 using namespace cluster;
 
 // A job that runs on both nodes. It uses mock_driver, which needs no configuration.
-Json greeting() {
-    const Json config = Json::Object{{"run_for", "1h"}, {"stdout_string", "good morning\n"}};
-    const Json task = Json::Object{{"Name", "main"},
-                                   {"Driver", "mock_driver"},
-                                   {"Config", config},
-                                   {"Resources", Json::Object{{"CPU", 20}, {"MemoryMB", 16}}}};
-    const Json apart = Json::Object{{"Operand", "distinct_hosts"}, {"RTarget", "true"}};
-    const Json group = Json::Object{{"Name", "group"},
-                                    {"Count", 2},
-                                    {"Constraints", Json::Array{apart}},
-                                    {"Tasks", Json::Array{task}}};
-    return Json::Object{{"Job", Json::Object{{"ID", "greeting"},
-                                             {"Name", "greeting"},
-                                             {"Type", "service"},
-                                             {"Datacenters", Json::Array{"dc1"}},
-                                             {"TaskGroups", Json::Array{group}}}}};
-}
+const JobFile greeting{
+    .id = "greeting",
+    .in_group = "count = 2\n constraint { distinct_hosts = true }",
+    .in_task = resources_block(20, 16) +
+               "config {\n run_for = \"1h\"\n stdout_string = \"good morning\\n\"\n}",
+    .driver = "mock_driver"};
 
 class FiveMachines : public testing::TestWithParam<HostOptions> {};
 
@@ -38,11 +28,10 @@ TEST_P(FiveMachines, with_only_join_addresses_form_a_cluster_and_run_a_job) {
     ASSERT_TRUE(eventually([&] { return cluster.is_ready(); }));
     EXPECT_TRUE(eventually([&] { return cluster.know_each_other(); }));
 
-    ASSERT_EQ(cluster.client(0).api().register_job(greeting()).fate, Written::Fate::done);
+    cluster.client(0).run_job(greeting.hcl());
     ASSERT_TRUE(eventually([&] { return cluster.runs("greeting", 2); }));
-    const auto allocations = cluster.server(0).api().get("/v1/job/greeting/allocations");
-    ASSERT_TRUE(allocations);
-    for (const auto& allocation : items(*allocations)) {
+    const Json allocations = cluster.server(0).json("GET", "/v1/job/greeting/allocations");
+    for (const auto& allocation : items(allocations)) {
         for (const Machine* machine : cluster.machines()) {
             std::string output;
             EXPECT_EQ(machine->command({"alloc", "logs", text(allocation, {"ID"})}, output), 0)

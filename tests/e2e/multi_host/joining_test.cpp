@@ -52,12 +52,8 @@ TEST_F(Joining, a_failed_join_reports_the_reason) {
     EXPECT_EQ(join(cluster.server(0), {other}, output), 0) << output;
     EXPECT_NE(output.find("belongs to another cluster"), std::string::npos) << output;
     // The servers keep contacting each other after the command, and both log the conflict.
-    for (std::size_t i = 0; i < 2; ++i) {
-        EXPECT_TRUE(eventually([&] {
-            return cluster.server(i).logged().find("belongs to another cluster") !=
-                   std::string::npos;
-        }));
-    }
+    for (const Machine* server : cluster.machines())
+        EXPECT_TRUE(server->await_log("belongs to another cluster"));
 }
 
 }  // namespace

@@ -19,13 +19,10 @@ protected:
 
     // Returns the Raft voters that this server reports, as in "server-1 server-2 ".
     static std::string voters(const Machine& queried) {
-        const auto answer = queried.api().get("/v1/operator/raft/configuration");
+        const Json answer = queried.get("/v1/operator/raft/configuration");
         std::set<std::string> names;
-        if (answer) {
-            for (const auto& peer : items(at(*answer, {"Servers"}))) {
-                const bool* const voter = at(peer, {"Voter"}).boolean();
-                if (voter != nullptr && *voter) names.insert(text(peer, {"Node"}));
-            }
+        for (const auto& peer : items(at(answer, {"Servers"}))) {
+            if (at(peer, {"Voter"}) == Json{true}) names.insert(text(peer, {"Node"}));
         }
         std::string list;
         for (const auto& name : names) list += name.substr(0, name.find('.')) + " ";

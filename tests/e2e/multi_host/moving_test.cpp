@@ -3,7 +3,6 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
-#include <atomic>
 #include <functional>
 #include <iostream>
 #include <mutex>
@@ -20,8 +19,6 @@ using std::chrono::seconds;
 
 constexpr double longest_pause_s = 5.0;
 
-const std::string real_tasks = "plugin \"raw_exec\" {\n  config {\n    enabled = true\n  }\n}\n";
-
 // Runs one thread per server that writes through it continuously. The test updates a server's URL
 // when its address changes.
 class Clients {
@@ -30,15 +27,9 @@ public:
         for (std::size_t i = 0; i < cluster.server_count(); ++i)
             urls_.push_back(cluster.server(i).url());
         for (std::size_t i = 0; i < urls_.size(); ++i)
-            threads_.emplace_back([this, i] { write(i); });
+            threads_.emplace_back([this, i](const std::stop_token& stop) { write(stop, i); });
     }
-    ~Clients() { stop(); }
-    void stop() {
-        stopped_ = true;
-        for (auto& thread : threads_) {
-            if (thread.joinable()) thread.join();
-        }
-    }
+    void stop() { threads_.clear(); }
     void set_url(std::size_t server, const std::string& url) {
         const std::lock_guard lock{mutex_};
         urls_[server] = url;
@@ -62,10 +53,10 @@ private:
         const std::lock_guard lock{mutex_};
         return urls_[server];
     }
-    void write(std::size_t server) {
+    void write(const std::stop_token& stop, std::size_t server) {
         std::string known;
         std::optional<Api> api;
-        for (int i = 0; !stopped_; ++i) {
+        for (int i = 0; !stop.stop_requested(); ++i) {
             if (const std::string now = url(server); now != known)
                 api.emplace(known = now, seconds{2});
             const std::string id = "job-" + std::to_string(server) + "-" + std::to_string(i);
@@ -79,12 +70,11 @@ private:
         }
     }
 
-    std::atomic<bool> stopped_{false};
     std::mutex mutex_;
     std::vector<std::string> urls_;
     std::set<std::string> acknowledged_;
     std::vector<Clock::time_point> times_;
-    std::vector<std::thread> threads_;
+    std::vector<std::jthread> threads_;  // last, so that they end first
 };
 
 class Moving : public testing::Test {
@@ -109,7 +99,7 @@ protected:
     }
 
     static void move_all(const std::function<void(Cluster&, Machine&)>& move) {
-        Cluster cluster{AsTheyCome{{}, real_tasks}};
+        Cluster cluster{AsTheyCome{{}, raw_exec_block}};
         cluster.start();
         ASSERT_TRUE(eventually([&] { return cluster.is_ready(); }));
         ASSERT_EQ(cluster.server(0).api().register_job(job("steady", 3)).fate, Written::Fate::done);

@@ -11,14 +11,14 @@
 
 #include <chrono>
 #include <cstring>
-#include <fstream>
-#include <sstream>
 
+#include "tests/e2e/harness/process.hpp"
 #include "tests/e2e/harness/tools.hpp"
 
 namespace drover::agent::hosts {
 namespace {
 
+using cluster::content_of;
 using std::chrono::milliseconds;
 
 constexpr std::uint16_t port = 4000;
@@ -62,7 +62,7 @@ private:
         return result;
     }
 
-    Descriptor socket_;
+    UniqueFd socket_;
 };
 
 class Hosts : public testing::Test {
@@ -70,11 +70,6 @@ protected:
     void SetUp() override {
         if (const std::string why = Site::refusal(); !why.empty()) GTEST_SKIP() << why;
         site_ = std::make_unique<Site>();
-    }
-    static std::string content_of(const std::filesystem::path& file) {
-        std::ostringstream text;
-        text << std::ifstream{file}.rdbuf();
-        return text.str();
     }
     std::unique_ptr<Site> site_;
 };

@@ -14,6 +14,7 @@
 
 #include "engine/schema/json/json_text.hpp"
 #include "io/os/files/posix.hpp"
+#include "tests/e2e/harness/job_file.hpp"
 #include "tests/e2e/harness/test_agent.hpp"
 #include "tests/io/certificates.hpp"
 
@@ -55,15 +56,17 @@ double scraped(const TestAgent& agent, const std::string& name, const std::strin
     return -1;
 }
 
+bool receives_datagram(const drivers::UniqueFd& sink, const std::string& part) {
+    return eventually([&] {
+        std::string datagram(2048, '\0');
+        return ::recv(sink.get(), datagram.data(), datagram.size(), MSG_DONTWAIT) > 0 &&
+               mentions(datagram, part);
+    });
+}
+
 std::string ready_node(const TestAgent& agent) {
-    std::string id;
-    EXPECT_TRUE(eventually([&] {
-        const Json nodes = schema::parse_json(agent.send("GET", "/v1/nodes").body).value_or(Json{});
-        if (!items(nodes).empty() && text(items(nodes)[0], {"Status"}) == "ready")
-            id = text(items(nodes)[0], {"ID"});
-        return !id.empty();
-    }));
-    return id;
+    EXPECT_TRUE(agent.wait_until_ready());
+    return text(items(agent.get("/v1/nodes")).at(0), {"ID"});
 }
 
 TEST(LoneServer, serves_metrics_without_a_leader_and_denies_profiles) {
@@ -94,18 +97,12 @@ TEST(LoneServer, pushes_metrics_to_a_unix_socket_that_appears_late_and_is_recrea
         "server { enabled = true }\ntelemetry {\n collection_interval = \"50ms\"\n datadog_address "
         "= \"unix://" +
         path + "\"\n}\n"};
-    ASSERT_TRUE(
-        eventually([&] { return mentions(agent.logged(), "did not reach datadog_address"); }));
+    ASSERT_TRUE(agent.await_log("did not reach datadog_address"));
     for (int life = 0; life < 2; ++life) {
-        drivers::UniqueFd sink;
-        sink.reset(::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+        const drivers::UniqueFd sink{::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0)};
         std::filesystem::remove(path);
         ASSERT_EQ(::bind(sink.get(), reinterpret_cast<sockaddr*>(&address), sizeof address), 0);
-        EXPECT_TRUE(eventually([&] {
-            std::string datagram(2048, '\0');
-            return ::recv(sink.get(), datagram.data(), datagram.size(), MSG_DONTWAIT) > 0 &&
-                   mentions(datagram, "nomad.runtime.alloc_bytes:");
-        })) << life;
+        EXPECT_TRUE(receives_datagram(sink, "nomad.runtime.alloc_bytes:")) << life;
     }
 }
 
@@ -200,11 +197,7 @@ TEST_F(WholeAgent, metadata_is_checked_and_outlasts_a_restart) {
 }
 
 TEST_F(WholeAgent, pushes_its_metrics_with_their_tags) {
-    EXPECT_TRUE(eventually([] {
-        std::string datagram(2048, '\0');
-        return ::recv(sink.get(), datagram.data(), datagram.size(), MSG_DONTWAIT) > 0 &&
-               mentions(datagram, "nomad.nomad.autopilot.healthy:1|g|#env:test,host:one\n");
-    }));
+    EXPECT_TRUE(receives_datagram(sink, "nomad.nomad.autopilot.healthy:1|g|#env:test,host:one\n"));
 }
 
 TEST_F(WholeAgent, profiles_are_protobuf_with_samples_or_text) {
@@ -242,24 +235,14 @@ TEST_F(WholeAgent, updates_its_scheduler_count_and_server_list) {
 
 // Returns a job whose task ignores stop signals and runs until the file `release` exists.
 std::string stubborn_job(const std::string& release, const std::string& version) {
-    return R"(job "slow" {
-      meta = { team = "outer", cost-centre = "c1", job = "x", version = ")" +
-           version + R"(" }
-      group "g" {
-        network { mbits = 10 }
-        task "t" {
-          meta         = { team = "inner" }
-          driver       = "raw_exec"
-          kill_timeout = "30s"
-          resources { cpu = 20 }
-          config {
-            command = "/bin/sh"
-            args    = ["-c", "trap '' INT TERM; until [ -e )" +
-           release + R"( ]; do sleep 0.05; done"]
-          }
-        }
-      }
-    })";
+    const JobFile slow{
+        .id = "slow",
+        .script = "trap '' INT TERM; until [ -e " + release + " ]; do sleep 0.05; done",
+        .in_job = R"(meta = { team = "outer", cost-centre = "c1", job = "x", version = ")" +
+                  version + "\" }",
+        .in_group = "network { mbits = 10 }",
+        .in_task = "meta = { team = \"inner\" }\n kill_timeout = \"30s\"\n resources { cpu = 20 }"};
+    return slow.hcl();
 }
 
 class MeasuredAgent : public ::testing::Test {
@@ -269,8 +252,7 @@ protected:
         const io::CredentialFiles files =
             authority->issue("server.global.nomad", {.dns_names = {"client.global.nomad"}});
         agent.emplace(server_block("num_schedulers = 1") + node_block() +
-                      "tls {\n rpc = true\n ca_file = \"" + files.ca_file + "\"\n cert_file = \"" +
-                      files.certificate + "\"\n key_file = \"" + files.key + "\"\n}\n" + R"(
+                      tls_block(files, "rpc = true\n") + R"(
             telemetry {
               prometheus_metrics                = true
               publish_allocation_metrics        = true
@@ -283,9 +265,6 @@ protected:
         agent.reset();
         authority.reset();
     }
-    static void run(const std::string& file) {
-        agent->cli({"job", "run", "-detach", agent->folder.write("job.hcl", file)});
-    }
     static bool reaches(const std::string& name, double value, const std::string& label = "") {
         return eventually([&] { return scraped(*agent, name, label) == value; });
     }
@@ -295,17 +274,12 @@ protected:
 };
 
 TEST_F(MeasuredAgent, reports_a_blocked_jobs_resources_and_evaluation_times) {
-    run(R"(job "big" {
-      type = "batch"
-      group "g" {
-        count = 3
-        task "t" {
-          driver = "raw_exec"
-          resources { memory = 9000000 }
-          config { command = "/bin/true" }
-        }
-      }
-    })");
+    const JobFile big{.id = "big",
+                      .script = "true",
+                      .in_job = batch_type,
+                      .in_group = "count = 3",
+                      .in_task = "resources { memory = 9000000 }"};
+    agent->run_job(big.hcl());
     EXPECT_TRUE(reaches("nomad_blocked_evals_job_memory", 27'000'000, "job=\"big\""));
     EXPECT_EQ(scraped(*agent, "nomad_blocked_evals_memory",
                       R"(datacenter="dc1",node_class="",node_pool="default")"),
@@ -328,7 +302,7 @@ TEST_F(MeasuredAgent, reports_a_blocked_jobs_resources_and_evaluation_times) {
 TEST_F(MeasuredAgent, counts_a_replacement_as_blocked_and_labels_tasks_with_their_meta) {
     if (::geteuid() != 0) GTEST_SKIP() << "raw_exec needs root";
     const std::string release = agent->folder.path() / "release";
-    run(stubborn_job(release, "1"));
+    agent->run_job(stubborn_job(release, "1"));
     ASSERT_TRUE(reaches("client_allocs_cpu_allocated", 20,
                         R"(job="slow",namespace="default",task_group="g",task="t",)"
                         R"(cost_centre="c1",team="inner",host=)"));
@@ -340,7 +314,7 @@ TEST_F(MeasuredAgent, counts_a_replacement_as_blocked_and_labels_tasks_with_thei
         EXPECT_EQ(scraped(*agent, "nomad_" + name + "_count"), 1) << name;
     }
     EXPECT_GT(scraped(*agent, "nomad_plan_submit_sum"), scraped(*agent, "nomad_plan_apply_sum"));
-    run(stubborn_job(release, "2"));
+    agent->run_job(stubborn_job(release, "2"));
     EXPECT_TRUE(reaches("client_allocations_blocked", 1));
     EXPECT_EQ(scraped(*agent, "client_allocations_pending"), 0);
     agent->folder.write("release", "");
@@ -349,18 +323,12 @@ TEST_F(MeasuredAgent, counts_a_replacement_as_blocked_and_labels_tasks_with_thei
 }
 
 TEST_F(MeasuredAgent, reports_evaluation_delays_lock_timers_and_certificate_expiry) {
-    run(R"(job "late" {
-      type = "batch"
-      group "g" {
-        restart { attempts = 0 }
-        reschedule { delay = "1h" }
-        task "t" {
-          driver = "raw_exec"
-          resources { cpu = 20 }
-          config { command = "/bin/false" }
-        }
-      }
-    })");
+    const JobFile late{.id = "late",
+                       .script = "false",
+                       .in_job = batch_type,
+                       .in_group = no_restarts + "reschedule { delay = \"1h\" }",
+                       .in_task = "resources { cpu = 20 }"};
+    agent->run_job(late.hcl());
     const auto waiting = [] { return scraped(*agent, "nomad_broker_eval_waiting", "\"late\""); };
     if (::geteuid() == 0) {
         EXPECT_TRUE(eventually([&] { return waiting() > 0; }));
@@ -397,20 +365,15 @@ TEST_F(MeasuredAgent, plans_with_more_schedulers_than_it_started_with) {
 class ThreeAgents : public ::testing::Test {
 protected:
     static void SetUpTestSuite() {
-        const std::string acl = "acl { enabled = true }\n";
-        const std::string server = acl + "telemetry { prometheus_metrics = true }\n" +
+        const std::string server = std::string{acl_block} +
+                                   "telemetry { prometheus_metrics = true }\n" +
                                    "server {\n enabled = true\n bootstrap_expect = 2\n";
         agents.emplace_back(server + "}\n", "first");
-        agents.emplace_back(server + " retry_join = [\"127.0.0.1:" +
-                                std::to_string(agents[0].http() + 2) + "\"]\n}\n",
-                            "second");
-        agents.emplace_back(acl + node_block("servers = [\"" + agents[0].rpc() + "\"]"), "node");
+        agents.emplace_back(server + " retry_join = [\"" + agents[0].serf() + "\"]\n}\n", "second");
+        agents.emplace_back(acl_block + node_block("servers = [\"" + agents[0].rpc() + "\"]"),
+                            "node");
         ASSERT_TRUE(agents[0].await_leader());
-        ASSERT_TRUE(eventually([] {
-            const auto answer = agents[0].send("PUT", "/v1/acl/bootstrap");
-            agents[0].token = text(schema::parse_json(answer.body).value_or(Json{}), {"SecretID"});
-            return answer.status == 200;
-        }));
+        ASSERT_TRUE(eventually([] { return agents[0].try_bootstrap(); }));
         agents[1].token = agents[2].token = agents[0].token;
         node = ready_node(agents[0]);
         ASSERT_TRUE(eventually([] {

@@ -6,6 +6,7 @@
 
 #include "io/http/http_server.hpp"
 #include "tests/agent/dns/dns_client.hpp"
+#include "tests/e2e/harness/job_file.hpp"
 #include "tests/e2e/harness/test_agent.hpp"
 
 namespace drover::agent::cluster {
@@ -40,11 +41,9 @@ protected:
     static TestAgent& server() { return agents_->server; }
 
     static Json get(const std::string& path) { return server().json("GET", path); }
-    static void run(const std::string& hcl) {
-        server().cli({"job", "run", "-detach", server().folder.write("job.hcl", hcl)});
-    }
     void run(const WebJob& job) const {
-        run("job \"" + job.name + "\" {\n group \"g\" {\n" + job.group +
+        server().run_job(
+            "job \"" + job.name + "\" {\n group \"g\" {\n" + job.group +
             "\n update {\n min_healthy_time = \"100ms\"\n" + job.update +
             "\n}\n network {\n port \"http\" {}\n}\n task \"t\" {\n driver = \"mock_driver\"\n" +
             job.task + "\n config {\n run_for = \"1h\"\n driver_ip = \"127.0.0.1\"\n" +
@@ -65,7 +64,7 @@ protected:
     static Json allocation_of(const std::string& job) {
         Json::Array all;
         EXPECT_TRUE(eventually([&] {
-            all = items(get("/v1/job/" + job + "/allocations"));
+            all = server().allocations(job);
             return !all.empty() && text(all[0], {"ClientStatus"}) != "pending";
         }));
         return all.at(0);
@@ -205,11 +204,12 @@ TEST_F(Services, of_a_canary_have_its_tags_until_the_promotion) {
 TEST_F(Services, run_a_script_in_their_task_and_kill_it_at_its_timeout) {
     if (::geteuid() != 0) GTEST_SKIP() << "raw_exec needs root here";
     const std::string script = server().folder.write("check.sh", "echo in $NOMAD_TASK_NAME");
-    run("job \"scripted\" {\n group \"g\" {\n task \"t\" {\n driver = \"raw_exec\"\n config {\n"
-        "command = \"/bin/sleep\"\n args = [\"600\"]\n}\n service {\n provider = \"nomad\"\n"
-        "check {\n type = \"script\"\n interval = \"1s\"\n timeout = \"1s\"\n"
-        "command = \"/bin/sh\"\n args = [\"" +
-        script + "\"]\n}\n}\n}\n}\n}\n");
+    const std::string service =
+        "service {\n provider = \"nomad\"\n check {\n type = \"script\"\n interval = \"1s\"\n"
+        "timeout = \"1s\"\n command = \"/bin/sh\"\n args = [\"" +
+        script + "\"]\n}\n}";
+    server().run_job(
+        JobFile{.id = "scripted", .script = "exec sleep 600", .in_task = service}.hcl());
     EXPECT_TRUE(check_becomes("scripted", "success", "in t"));
     server().folder.write("check.sh", "echo $$ >> " + script + ".pids; exec sleep 600");
     EXPECT_TRUE(check_becomes("scripted", "failure", "timed out"));

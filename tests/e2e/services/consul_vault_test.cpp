@@ -3,6 +3,7 @@
 #include "agent/client/consul_vault/records.hpp"
 #include "engine/consul_vault/token.hpp"
 #include "tests/agent/client/consul_vault/stand_ins.hpp"
+#include "tests/e2e/harness/job_file.hpp"
 #include "tests/e2e/harness/test_agent.hpp"
 
 namespace drover::agent::cluster {
@@ -21,41 +22,22 @@ public:
     // creates local/told on SIGHUP.
     std::filesystem::path run(const std::string& job, const std::string& blocks,
                               int count = 1) const {
-        const std::string spec = "job \"" + job + R"(" {
-          group "g" {
-            count = )" + std::to_string(count) +
-                                 R"(
-            network {
-              port "http" {}
-            }
-            update {
-              min_healthy_time = "10ms"
-            }
-            restart {
-              delay = "10ms"
-            }
-            reschedule {
-              attempts  = 0
-              unlimited = false
-            }
-            task "t" {
-              driver = "raw_exec"
-              config {
-                command = "/bin/sh"
-                args = ["-c",
-                  "trap 'touch local/told' HUP; env > local/env; while :; do sleep 0.1; done"]
-              }
-              )" + blocks + "\n}\n}\n}\n";
-        cli({"job", "run", "-detach", folder.write("job.hcl", spec)});
-        EXPECT_TRUE(eventually([&] { return !items(of(job, "allocations")).empty(); }));
-        return data() / "alloc" / text(items(of(job, "allocations")).at(0), {"ID"}) / "t";
-    }
-    [[nodiscard]] Json of(const std::string& job, const std::string& what) const {
-        return json("GET", "/v1/job/" + job + "/" + what);
+        const JobFile file{
+            .id = job,
+            .script = "trap 'touch local/told' HUP; env > local/env; while :; do sleep 0.1; done",
+            .in_group = no_rescheduling + "count = " + std::to_string(count) + R"(
+                network {
+                  port "http" {}
+                }
+                update { min_healthy_time = "10ms" }
+                restart { delay = "10ms" })",
+            .in_task = blocks};
+        run_job(file.hcl());
+        EXPECT_TRUE(eventually([&] { return !allocations(job).empty(); }));
+        return data() / "alloc" / text(first_allocation(job), {"ID"}) / "t";
     }
     [[nodiscard]] bool has_event(const std::string& job, const std::string& event) const {
-        return eventually(
-            [&] { return mentions(schema::print_json(of(job, "allocations")), event); });
+        return eventually([&] { return mentions(schema::print_json(allocations(job)), event); });
     }
     [[nodiscard]] Json attributes() const {
         Json nodes;
@@ -142,12 +124,12 @@ TEST(Consul, AServiceIsRegisteredOnceCheckedByConsulRepairedAndRemoved) {
     EXPECT_EQ(text(claims, {"nomad_service"}), "web-api");
     EXPECT_EQ(text(claims, {"aud"}), "consul.io");
 
-    EXPECT_EQ(text(agent.of("web", "deployment"), {"Status"}), "running");
+    EXPECT_EQ(text(agent.get("/v1/job/web/deployment"), {"Status"}), "running");
     consul.http.with([&] {
         for (auto& [id, check] : *consul.checks.object()) check.set("Status", "passing");
     });
     EXPECT_TRUE(eventually(
-        [&] { return text(agent.of("web", "deployment"), {"Status"}) == "successful"; }));
+        [&] { return text(agent.get("/v1/job/web/deployment"), {"Status"}) == "successful"; }));
 
     consul.http.fail_with({{500, {}, "away"}});
     leave_service_behind(agent, consul);
@@ -321,26 +303,13 @@ TEST(Vault, TasksThatWaitForItHoldNoThreadsAndCanBeStopped) {
     external::VaultStandIn vault;
     vault.http.fail_with({{503, {}, R"({"errors":["Vault is sealed"]})"}});
     NodeAgent agent{vault_at(vault)};
-    const auto threads = [&] {
-        const auto tasks = "/proc/" + std::to_string(agent.pid()) + "/task";
-        return std::distance(std::filesystem::directory_iterator{tasks}, {});
-    };
-    const auto all_have = [&](const std::string& part) {
-        return eventually([&] {
-            pause_for(std::chrono::milliseconds{100});
-            const Json all = agent.of("many", "allocations");
-            return std::ranges::count_if(items(all), [&](const Json& one) {
-                       return mentions(schema::print_json(one), part);
-                   }) == count;
-        });
-    };
     (void)agent.attributes();
-    const auto before = threads();
+    const auto before = agent.thread_count();
     agent.run("many", "vault {}\n resources {\n cpu = 1\n memory = 10\n}", count);
-    ASSERT_TRUE(all_have("Vault is sealed"));
-    EXPECT_TRUE(eventually([&] { return threads() < before + count / 2; }));
+    ASSERT_TRUE(agent.await_allocations("many", count, "Vault is sealed"));
+    EXPECT_TRUE(eventually([&] { return agent.thread_count() < before + count / 2; }));
     agent.json("DELETE", "/v1/job/many");
-    EXPECT_TRUE(all_have(R"("ClientStatus":"complete")"));
+    EXPECT_TRUE(agent.await_allocations("many", count, R"("ClientStatus":"complete")"));
 }
 
 TEST(Vault, ARestartReplacesARevokedTokenThatMayExpireAlsoInTemplates) {

@@ -4,13 +4,13 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <fstream>
 
 #include "engine/client/records/records.hpp"
 #include "io/os/files/posix.hpp"
 #include "io/os/processes/process.hpp"
 #include "io/store/store.hpp"
+#include "tests/e2e/harness/job_file.hpp"
 #include "tests/e2e/harness/two_agents.hpp"
 
 namespace drover::agent::cluster {
@@ -27,15 +27,13 @@ protected:
         ASSERT_NE(agents_, nullptr);
     }
 
-    static void run(const std::string& id, const std::string& in_task,
-                    const std::string& in_group = "") {
-        agents_->run("job \"" + id + "\" {\n group \"g\" {\n" + in_group +
-                     "\n task \"t\" {\n driver = \"raw_exec\"\n"
-                     " resources {\n cpu = 1\n memory = 20\n }\n" +
-                     in_task + "\n }\n }\n}\n");
-    }
-    static std::string shell(const std::string& script) {
-        return "config {\n command = \"/bin/sh\"\n args = [\"-c\", \"" + script + "\"]\n}\n";
+    static void run(const std::string& id, const std::string& script,
+                    const std::string& in_task = "", const std::string& in_group = "") {
+        const JobFile file{.id = id,
+                           .script = script,
+                           .in_group = in_group,
+                           .in_task = resources_block(1, 20) + in_task};
+        agents_->run(file.hcl());
     }
     static std::string secret_of(const std::string& id) {
         return "secret \"s\" {\n provider = \"nomad\"\n path = \"nomad/jobs/" + id + "\"\n}\n";
@@ -45,7 +43,7 @@ protected:
         Json found;
         std::string seen;
         EXPECT_TRUE(eventually([&] {
-            for (const Json& one : agents_->allocations(id)) {
+            for (const Json& one : agents_->server().allocations(id)) {
                 seen = TwoAgents::events(one);
                 if (seen.find(part) != std::string::npos) found = one;
             }
@@ -64,10 +62,6 @@ protected:
         return drivers::identify(std::atoi(agents_->file(allocation, "pid").c_str()))
             .value_or(drivers::ProcessId{});
     }
-    static std::ptrdiff_t threads() {
-        const auto folder = "/proc/" + std::to_string(agents_->node().pid()) + "/task";
-        return std::distance(std::filesystem::directory_iterator{folder}, {});
-    }
 
     static inline TwoAgents* agents_ = nullptr;
 };
@@ -79,37 +73,27 @@ TEST_F(NodeLife, hanging_downloads_hold_no_threads_and_block_no_other_task) {
     const sockaddr_in address{AF_INET, htons(ports.first()), {htonl(INADDR_LOOPBACK)}, {}};
     ASSERT_EQ(::bind(silent.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address), 0);
     ASSERT_EQ(::listen(silent.get(), 16), 0);
-    const auto all_have = [](const std::string& part) {
-        return eventually([&] {
-            pause_for(std::chrono::milliseconds{100});
-            return std::ranges::count_if(agents_->allocations("slow"), [&](const Json& one) {
-                       return TwoAgents::events(one).find(part) != std::string::npos;
-                   }) == 40;
-        });
-    };
-    const auto before = threads();
-    run("slow",
-        shell("true") + "artifact {\n source = \"http://127.0.0.1:" +
-            std::to_string(ports.first()) + "/file\"\n}",
+    const auto before = agents_->node().thread_count();
+    run("slow", "true",
+        "artifact {\n source = \"http://127.0.0.1:" + std::to_string(ports.first()) + "/file\"\n}",
         "count = 40");
-    ASSERT_TRUE(all_have("downloading artifacts"));
-    EXPECT_TRUE(eventually([&] { return threads() < before + 10; }));
+    ASSERT_TRUE(agents_->server().await_allocations("slow", 40, "downloading artifacts"));
+    EXPECT_TRUE(eventually([&] { return agents_->node().thread_count() < before + 10; }));
 
-    run("other",
-        shell("trap 'echo hup > got' HUP; echo $$ > pid; while :; do sleep 9 & wait; done"));
+    run("other", "trap 'echo hup > got' HUP; echo $$ > pid; while :; do sleep 9 & wait; done");
     const Json other = with_event("other", "Started");
     (void)process_of(other);
     agents_->put("/v1/client/allocation/" + text(other, {"ID"}) + "/signal",
                  Json::Object{{"Signal", "SIGHUP"}});
     expect_file(other, "got", "hup\n");
     EXPECT_EQ(agents_->server().send("DELETE", "/v1/job/slow").status, 200U);
-    EXPECT_TRUE(all_have("Killed"));
+    EXPECT_TRUE(agents_->server().await_allocations("slow", 40, R"("Type":"Killed")"));
 }
 
 TEST_F(NodeLife, a_template_beyond_its_budget_fails_its_task) {
-    run("deep", shell("true") +
-                    "template {\n destination = \"local/a\"\n data = \"{{ define `x` }}{{ template "
-                    "`x` . }}{{ end }}{{ template `x` (loop 100000) }}\"\n}");
+    run("deep", "true",
+        "template {\n destination = \"local/a\"\n data = \"{{ define `x` }}{{ template "
+        "`x` . }}{{ end }}{{ template `x` (loop 100000) }}\"\n}");
     EXPECT_FALSE(with_event("deep", "the limit is 500 levels").is_null());
 }
 
@@ -118,21 +102,20 @@ TEST_F(NodeLife, a_task_fails_if_it_interpolates_a_large_value_too_often) {
     std::string names, secrets;
     for (int i = 0; i < 1000; ++i) names += "${A}", secrets += "${secret.s.k}";
     agents_->set_variable("nomad/jobs/large", "k", large);
-    run("of-job", shell(names) + "env {\n A = \"" + large + "\"\n}");
-    run("in-config", secret_of("large") + shell(secrets));
-    run("in-env", secret_of("large") + shell("true") + "env {\n A = \"" + secrets + "\"\n}");
+    run("of-job", names, "env {\n A = \"" + large + "\"\n}");
+    run("in-config", secrets, secret_of("large"));
+    run("in-env", "true", secret_of("large") + "env {\n A = \"" + secrets + "\"\n}");
     for (const char* const job : {"of-job", "in-config", "in-env"})
         EXPECT_FALSE(with_event(job, "more than 32 MiB").is_null()) << job;
 }
 
 TEST_F(NodeLife, events_hold_the_config_before_interpolation) {
     agents_->set_variable("nomad/jobs/direct", "k", "hunter2");
-    run("direct", secret_of("direct") + "config {\n command = \"/no/${secret.s.k}\"\n}");
-    run("through",
+    run("direct", "", secret_of("direct") + "config {\n command = \"/no/${secret.s.k}\"\n}");
+    run("through", "",
         "template {\n destination = \"local/env\"\n env = true\n data = \"P={{ with nomadVar "
         "`nomad/jobs/direct` }}{{ .k }}{{ end }}\"\n}\nconfig {\n command = \"/no/${P}\"\n}");
-    run("source",
-        shell("true") + "env {\n T = \"hunter2\"\n}\nartifact {\n source = \"local/${T}\"\n}");
+    run("source", "true", "env {\n T = \"hunter2\"\n}\nartifact {\n source = \"local/${T}\"\n}");
     for (const Json& one : {with_event("direct", "/no/${secret.s.k}"),
                             with_event("through", "/no/${P}"), with_event("source", "local/${T}")})
         EXPECT_EQ(schema::print_json(one).find("hunter2"), std::string::npos);
@@ -141,8 +124,8 @@ TEST_F(NodeLife, events_hold_the_config_before_interpolation) {
 
 // Release 0.2.0 records a running task as failed if it does not have the task's driver.
 TEST_F(NodeLife, a_process_is_killed_if_an_earlier_release_recorded_its_task_as_failed) {
-    run("left", shell("echo $$ > pid; exec sleep 1000"));
-    run("stays", shell("echo $$ > pid; exec sleep 1000"));
+    run("left", "echo $$ > pid; exec sleep 1000");
+    run("stays", "echo $$ > pid; exec sleep 1000");
     const Json left = with_event("left", "Started");
     const auto abandoned = process_of(left), retained = process_of(with_event("stays", "Started"));
     ASSERT_EQ(agents_->node().stop(), 0);
@@ -170,14 +153,14 @@ TEST_F(NodeLife, a_task_restarts_with_cached_values_after_an_agent_restart_witho
     const std::string task =
         secret_of("kept") + "template {\n destination = \"local/a\"\n data = \"" + item +
         "\"\n}\ntemplate {\n destination = \"local/env\"\n env = true\n data = \"V=" + item +
-        "\"\n}\n" +
-        shell(
-            "echo ${secret.s.k} $V $(cat local/a) >> starts; echo V=own > local/env; "
-            "echo $$ > pid; exec sleep 1000");
+        "\"\n}\n";
+    const std::string script =
+        "echo ${secret.s.k} $V $(cat local/a) >> starts; echo V=own > local/env; "
+        "echo $$ > pid; exec sleep 1000";
     agents_->set_variable("nomad/jobs/kept", "k", "s3cret");
     const std::string restart = "restart {\n attempts = 9\n delay = \"1s\"\n}";
-    run("kept", task, restart);
-    run("forged", task, restart);
+    run("kept", script, task, restart);
+    run("forged", script, task, restart);
     const Json kept = with_event("kept", "Started"), forged = with_event("forged", "Started");
     const auto processes = {process_of(kept), process_of(forged)};
     const std::string file = "secrets/.drover-last-values", line = "s3cret s3cret s3cret\n";

@@ -5,10 +5,15 @@
 
 #include <algorithm>
 
+#include "tests/e2e/harness/job_file.hpp"
 #include "tests/e2e/harness/shop.hpp"
 
 namespace drover::agent::cluster {
 namespace {
+
+// No task here listens on its ports.
+constexpr const char* failing_check =
+    "check {\n type = \"tcp\"\n interval = \"1s\"\n timeout = \"1s\"\n}";
 
 class WatchedTemplates : public testing::Test {
 protected:
@@ -33,17 +38,14 @@ protected:
     // starts.
     static void run(const std::string& id, const std::string& blocks,
                     const std::string& in_group = "", const std::string& script = "cat local/a") {
-        agents_->run("job \"" + id + "\" {\n group \"g\" {\n" + in_group +
-                     "\n task \"t\" {\n driver = \"raw_exec\"\n" + blocks +
-                     "\n config {\n command = \"/bin/sh\"\n args = [\"-c\", \"trap 'echo hup >> "
-                     "starts' HUP; echo $(" +
-                     script +
-                     ") >> starts; while :; do sleep 1000 & wait; done\"]\n }\n }\n }\n}\n");
+        const JobFile file{.id = id,
+                           .script = "trap 'echo hup >> starts' HUP; echo $(" + script +
+                                     ") >> starts; while :; do sleep 1000 & wait; done",
+                           .in_group = in_group,
+                           .in_task = blocks};
+        agents_->run(file.hcl());
     }
-    static Json first(const std::string& id) {
-        const auto all = agents_->allocations(id);
-        return all.empty() ? Json{} : all.front();
-    }
+    static Json first(const std::string& id) { return agents_->server().first_allocation(id); }
     static void expect_file(const std::string& id, const std::string& path,
                             const std::string& content) {
         EXPECT_TRUE(eventually([&] { return agents_->file(first(id), path) == content; }))
@@ -57,6 +59,12 @@ protected:
         EXPECT_TRUE(eventually([&] { return has_event(first(id), part); }))
             << TwoAgents::events(first(id));
     }
+    static std::string service(const std::string& name, const std::string& port,
+                               const std::string& more = "") {
+        return "service {\n name = \"" + name + "\"\n provider = \"nomad\"\n port = \"" + port +
+               "\"\n" + more + "\n}\n";
+    }
+
     static std::string own(const std::string& id) {
         return "{{ with nomadVar `nomad/jobs/" + id + "` }}{{ .k }}{{ end }}";
     }
@@ -84,8 +92,7 @@ TEST_F(WatchedTemplates, a_task_waits_for_its_variable_and_is_restarted_once_whe
     set("wait", "2");
     expect_file("wait", "starts", "11\n22\n");
     EXPECT_EQ(agents_->server().send("DELETE", "/v1/var/nomad/jobs/wait").status, 204U);
-    EXPECT_TRUE(eventually(
-        [] { return agents_->node().logged().find("is unchanged") != std::string::npos; }));
+    EXPECT_TRUE(agents_->node().await_log("is unchanged"));
     agents_->put("/v1/client/allocation/" + text(first("wait"), {"ID"}) + "/restart",
                  Json::Object{});
     expect_file("wait", "starts", "11\n22\n22\n");
@@ -140,10 +147,6 @@ TEST_F(WatchedTemplates, variables_have_the_forms_of_consul_template) {
 }
 
 TEST_F(WatchedTemplates, services_are_chosen_by_tag_health_and_key) {
-    const auto service = [](const std::string& port, const std::string& more) {
-        return "service {\n name = \"api\"\n provider = \"nomad\"\n port = \"" + port + "\"\n" +
-               more + "\n}\n";
-    };
     run("reader",
         block(
             "{{ len (nomadService `api`) }} {{ len (nomadService `api|any`) }} "
@@ -156,8 +159,8 @@ TEST_F(WatchedTemplates, services_are_chosen_by_tag_health_and_key) {
     expect_file("reader", "local/a", "0 0 0 0  ");
     run("api", "",
         "network {\n port \"a\" {}\n port \"b\" {}\n port \"c\" {}\n}\n" +
-            service("a", "tags = [\"y\", \"x\"]") + service("b", "tags = [\"y\"]") +
-            service("c", "check {\n type = \"tcp\"\n interval = \"1s\"\n timeout = \"1s\"\n}"),
+            service("api", "a", "tags = [\"y\", \"x\"]") + service("api", "b", "tags = [\"y\"]") +
+            service("api", "c", failing_check),
         "true");
     expect_file("reader", "local/a", "2 3 2 1 api,api,[x y],true,1 x1y2 [x y]");
     EXPECT_EQ(agents_->server().send("DELETE", "/v1/job/api").status, 200U);
@@ -165,19 +168,13 @@ TEST_F(WatchedTemplates, services_are_chosen_by_tag_health_and_key) {
 }
 
 TEST_F(WatchedTemplates, failing_instances_are_listed_for_their_own_group_and_where_none_passes) {
-    const auto service = [](const std::string& name, const std::string& port, bool fails) {
-        return "service {\n name = \"" + name + "\"\n provider = \"nomad\"\n port = \"" + port +
-               "\"\n" +
-               (fails ? "check {\n type = \"tcp\"\n interval = \"1s\"\n timeout = \"1s\"\n}" : "") +
-               "\n}\n";
-    };
     const std::string counts = block(
         "{{ len (nomadService `ring`) }} {{ len (nomadService `ring|passing`) }} "
         "{{ len (nomadService `db`) }} {{ len (nomadService `db|passing`) }}",
         "change_mode = \"noop\"");
-    run("ring", counts + service("ring", "c", true),
-        "network {\n port \"a\" {}\n port \"b\" {}\n port \"c\" {}\n}\n" +
-            service("ring", "a", false) + service("ring", "b", true) + service("db", "a", true));
+    run("ring", counts + service("ring", "c", failing_check),
+        "network {\n port \"a\" {}\n port \"b\" {}\n port \"c\" {}\n}\n" + service("ring", "a") +
+            service("ring", "b", failing_check) + service("db", "a", failing_check));
     run("stranger", counts);
     expect_file("ring", "local/a", "3 1 1 0");
     expect_file("stranger", "local/a", "1 1 1 0");
@@ -216,23 +213,12 @@ TEST_F(WatchedTemplates, secrets_reach_env_and_config_and_a_missing_key_is_named
 }
 
 TEST_F(WatchedTemplates, tasks_that_wait_hold_no_threads_and_can_be_stopped) {
-    const auto threads = [] {
-        const auto folder = "/proc/" + std::to_string(agents_->node().pid()) + "/task";
-        return std::distance(std::filesystem::directory_iterator{folder}, {});
-    };
-    const auto all_have = [](const auto& test) {
-        return eventually([&] {
-            pause_for(std::chrono::milliseconds{100});
-            return std::ranges::count_if(agents_->allocations("many"), test) == 60;
-        });
-    };
-    const auto before = threads();
+    const auto before = agents_->node().thread_count();
     run("many", "resources {\n cpu = 1\n memory = 10\n}\n" + block(own("many")), "count = 60");
-    ASSERT_TRUE(all_have([](const Json& one) { return has_event(one, "Missing"); }));
-    EXPECT_TRUE(eventually([&] { return threads() < before + 20; }));
+    ASSERT_TRUE(agents_->server().await_allocations("many", 60, "Missing"));
+    EXPECT_TRUE(eventually([&] { return agents_->node().thread_count() < before + 20; }));
     EXPECT_EQ(agents_->server().send("DELETE", "/v1/job/many").status, 200U);
-    EXPECT_TRUE(
-        all_have([](const Json& one) { return text(one, {"ClientStatus"}) == "complete"; }));
+    EXPECT_TRUE(agents_->server().await_allocations("many", 60, R"("ClientStatus":"complete")"));
 }
 
 TEST_F(WatchedTemplates, a_rolling_restart_takes_max_parallel_allocations_at_a_time) {
@@ -245,7 +231,7 @@ TEST_F(WatchedTemplates, a_rolling_restart_takes_max_parallel_allocations_at_a_t
     std::vector<std::uint64_t> starts;
     ASSERT_TRUE(eventually([&] {
         starts.clear();
-        for (const Json& one : agents_->allocations("roll")) {
+        for (const Json& one : agents_->server().allocations("roll")) {
             if (agents_->file(one, "starts") != "1\n2\n" ||
                 number(one, {"TaskStates", "t", "Restarts"}) != 1)
                 return false;
@@ -273,7 +259,7 @@ TEST_F(WatchedTemplates, a_shared_query_outlives_the_allocation_whose_identity_i
     }));
     set("pair", "2");
     EXPECT_TRUE(eventually([] {
-        return std::ranges::count_if(agents_->allocations("pair"), [](const Json& one) {
+        return std::ranges::count_if(agents_->server().allocations("pair"), [](const Json& one) {
                    return agents_->file(one, "local/a") == "2";
                }) == 2;
     }));
@@ -322,11 +308,9 @@ TEST_F(WatchedTemplates,
                         "secret \"s\" {\n provider = \"nomad\"\n path = \"nomad/jobs/site\"\n}\n"
                         "service {\n provider = \"nomad\"\n name = \"site\"\n tags = [\"" +
                         tag + "=${DOMAIN},${secret.s.k}\"]\n}\n");
-        EXPECT_TRUE(eventually([&] {
-            return agents_->server()
-                       .send("GET", "/v1/service/site")
-                       .body.find(tag + "=example.org,s3") != std::string::npos;
-        })) << agents_->server().send("GET", "/v1/service/site").body;
+        const auto listed = [] { return agents_->server().send("GET", "/v1/service/site").body; };
+        EXPECT_TRUE(eventually([&] { return mentions(listed(), tag + "=example.org,s3"); }))
+            << listed();
     };
     site("before");
     agents_->node().kill();
@@ -350,10 +334,7 @@ TEST_F(WatchedTemplates, a_restarted_agent_disturbs_only_tasks_whose_templates_h
     set("moved", "2");
     agents_->server().kill();
     agents_->node().start();
-    ASSERT_TRUE(eventually([] {
-        return agents_->node().logged().find("nomad/jobs/moved@default.global): no server") !=
-               std::string::npos;
-    }));
+    ASSERT_TRUE(agents_->node().await_log("nomad/jobs/moved@default.global): no server"));
     agents_->server().start();
     expect_file("moved", "starts", "1\n2\n");
     pause_for(std::chrono::milliseconds{500});

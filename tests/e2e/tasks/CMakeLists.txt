@@ -1,5 +1,4 @@
 drover_test(agent_tasks_test agent_cluster drover_agent guest_machine)
-target_sources(agent_tasks_test PRIVATE crowd.cpp)
 
 # A library that is preloaded into an agent and crashes it while it builds the folder of one task.
 add_library(crashing_mkdir MODULE survival/crashing_mkdir.cpp)

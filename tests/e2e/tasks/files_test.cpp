@@ -111,8 +111,7 @@ TEST_F(TaskFiles, a_file_that_changes_restarts_the_task_once) {
 }
 )");
     expect_output("watch", "1\n1\n");
-    const std::string id = cluster::text(allocation("watch"), {"ID"});
-    std::ofstream{directory_of(id) / "alloc/data/s"} << "22\n";
+    std::ofstream{directory_of(allocation_of("watch")) / "alloc/data/s"} << "22\n";
     expect_output("watch", "1\n1\n22\n22\n");
     cluster::pause_for(std::chrono::seconds{5});
     EXPECT_EQ(output_of("watch"), "1\n1\n22\n22\n") << "it was restarted again";
@@ -121,12 +120,9 @@ TEST_F(TaskFiles, a_file_that_changes_restarts_the_task_once) {
 
 TEST_F(TaskFiles, an_artifact_is_fetched_once_however_often_its_task_starts) {
     std::ofstream{served_ / "tool.sh"} << "echo from the server\n";
-    run("artifact", "artifact {\n source = \"" + url("tool.sh") + "\"\n}",
-        "sh local/tool.sh; sleep 1000", "service");
+    run("artifact", artifact(url("tool.sh")), "sh local/tool.sh; sleep 1000", "service");
     expect_output("artifact", "from the server\n");
-    const std::string id = cluster::text(allocation("artifact"), {"ID"});
-    std::string output;
-    EXPECT_EQ(agent_->command({"alloc", "restart", id}, output), 0) << output;
+    agent_->cli({"alloc", "restart", allocation_of("artifact")});
     expect_output("artifact", "from the server\nfrom the server\n");
     EXPECT_EQ(requests_for("tool.sh"), 1U);
     expect_event("artifact", "Client is downloading artifacts");
@@ -137,34 +133,22 @@ TEST_F(TaskFiles, an_archive_is_checked_and_unpacked) {
     fs::create_directories(tree / "bin");
     std::ofstream{tree / "bin" / "tool"} << "#!/bin/sh\necho unpacked\n";
     fs::permissions(tree / "bin" / "tool", fs::perms{04755});
-    std::string output;
-    ASSERT_EQ(cluster::run({"/usr/bin/tar", "-C", tree.string(), "-czf",
-                            (served_ / "t.tar.gz").string(), "bin"},
-                           served_, output),
-              0)
-        << output;
-    ASSERT_EQ(
-        cluster::run({"/usr/bin/sha256sum", (served_ / "t.tar.gz").string()}, served_, output), 0);
-    const std::string sum = output.substr(output.find_first_not_of('\n'), 64);
+    const std::string sum =
+        serve("tar -C tree -czf t.tar.gz bin; sha256sum t.tar.gz").substr(0, 64);
     run("archive",
-        "artifact {\n source = \"" + url("t.tar.gz") +
-            "\"\n destination = \"local/t\"\n options {\n"
-            " checksum = \"sha256:" +
-            sum + "\"\n }\n}",
+        artifact(url("t.tar.gz"),
+                 "destination = \"local/t\"\n options { checksum = \"sha256:" + sum + "\" }"),
         "local/t/bin/tool; stat -c %a local/t/bin/tool");
     expect_output("archive", "unpacked\n755\n");
-    run("damaged",
-        "artifact {\n source = \"" + url("t.tar.gz") + "?checksum=md5:" + std::string(32, '0') +
-            "\"\n}",
-        "true");
+    run("damaged", artifact(url("t.tar.gz") + "?checksum=md5:" + std::string(32, '0')), "true");
     expect_event("damaged", "its checksum is ");
 }
 
 TEST_F(TaskFiles, a_missing_artifact_is_reported_with_the_http_status) {
-    run("missing", "artifact {\n source = \"" + url("nope.bin?token=abc") + "\"\n}", "true");
+    run("missing", artifact(url("nope.bin?token=abc")), "true");
     expect_event("missing", "Failed Artifact Download: artifact " + url("nope.bin") +
                                 ": the server answered HTTP 404");
-    run("local", "artifact {\n source = \"/etc/passwd\"\n}", "true");
+    run("local", artifact("/etc/passwd"), "true");
     expect_event("local", "artifact /etc/passwd: ");
 }
 
@@ -175,10 +159,11 @@ TEST_F(TaskFiles, an_object_of_s3_is_fetched_with_a_signed_request) {
     ASSERT_TRUE(
         eventually([] { return cluster::content_of(served_ / "s3").starts_with("ready"); }));
     const auto block = [&](const std::string& secret) {
-        return "artifact {\n source = \"s3::http://127.0.0.1:" + port +
-               "/b/day=1/a+b?version=1/2&region=north&aws_access_key_id=me&aws_access_token=t&"
-               "aws_access_key_secret=" +
-               secret + "\"\n}";
+        return artifact(
+            "s3::http://127.0.0.1:" + port +
+            "/b/day=1/a+b?version=1/2&region=north&aws_access_key_id=me&aws_access_token=t&"
+            "aws_access_key_secret=" +
+            secret);
     };
     run("signed", block("se/cr%2Bet"), "cat local/a+b");
     expect_output("signed", "/b/day=1/a+b?versionId=1/2 me north t\n");
@@ -192,16 +177,14 @@ TEST_F(TaskFiles, an_object_of_s3_is_fetched_with_a_signed_request) {
 TEST_F(TaskFiles, a_task_that_is_stopped_waits_for_no_download) {
     // the file server blocks until this FIFO gets a writer
     ASSERT_EQ(::mkfifo((served_ / "endless").c_str(), 0600), 0);
-    const std::string blocks = "artifact {\n source = \"" + url("endless") + "\"\n}";
+    const std::string blocks = artifact(url("endless"));
     run("stopped", blocks, "true", "service");
     run("goes-on", blocks, "test -f local/endless && echo came", "batch");
     expect_event("stopped", "Client is downloading artifacts");
     expect_event("goes-on", "Client is downloading artifacts");
-    std::string output;
-    EXPECT_EQ(agent_->command({"job", "stop", "-detach", "stopped"}, output), 0) << output;
-    EXPECT_TRUE(eventually([&] {
-        return cluster::text(allocation("stopped"), {"ClientStatus"}) == "complete";
-    })) << events_of("stopped");
+    agent_->cli({"job", "stop", "-detach", "stopped"});
+    EXPECT_TRUE(agent_->await_allocations("stopped", 1, R"("ClientStatus":"complete")"))
+        << events_of("stopped");
     EXPECT_EQ(events_of("stopped").find("Driver Failure"), std::string::npos);
     // The other task shares the download, which must continue after the first task stops.
     std::ofstream{served_ / "endless"}.put('a');
@@ -213,36 +196,24 @@ TEST_F(TaskFiles, a_task_that_drops_its_environment_is_still_measured) {
     run("bare", "", "exec env -i /bin/sh -c '/bin/sleep 1000 & echo up; wait'", "service");
     expect_output("bare", "up\n");
     expect_event("bare", "Started");
-    const std::string id = cluster::text(allocation("bare"), {"ID"});
-    const Json stats = agent_->api().get("/v1/client/allocation/" + id + "/stats").value_or(Json{});
+    const Json stats = agent_->get("/v1/client/allocation/" + allocation_of("bare") + "/stats");
     const auto* const processes = cluster::at(stats, {"Tasks", "t", "Pids"}).object();
     ASSERT_NE(processes, nullptr) << schema::print_json(stats);
     EXPECT_EQ(processes->size(), 2U);
 }
 
 TEST_F(TaskFiles, a_repository_is_cloned) {
-    std::string output;
-    const fs::path work = served_ / "work";
-    fs::create_directories(work / "sub");
-    std::ofstream{work / "sub" / "a"} << "cloned\n";
-    const std::string git =
-        "cd " + work.string() +
-        " && git init -q -b main . && git -c user.name=a -c user.email=a@b add . && "
-        "git -c user.name=a -c user.email=a@b commit -qm one && git tag v1 && "
-        "git clone -q --bare . ../repo.git && cd ../repo.git && "
-        "git update-server-info";
-    ASSERT_EQ(cluster::run({"/bin/sh", "-c", git}, served_, output), 0) << output;
-    run("clone",
-        "artifact {\n source = \"git::" + url("repo.git//sub?ref=v1") +
-            "\"\n destination = \"local/r\"\n}",
+    serve(
+        "git init -q -b main work; cd work; mkdir sub; echo cloned > sub/a; git add .; "
+        "git -c user.name=a -c user.email=a@b commit -qm one; git tag v1; "
+        "git clone -q --bare . ../repo.git; git -C ../repo.git update-server-info");
+    run("clone", artifact("git::" + url("repo.git//sub?ref=v1"), "destination = \"local/r\""),
         "cat local/r/a");
     expect_output("clone", "cloned\n");
 }
 
 TEST_F(TaskFiles, a_host_volume_is_advertised_but_raw_exec_cannot_mount_it) {
-    const auto nodes = agent_->api().get("/v1/nodes");
-    const auto node = agent_->api().get("/v1/node/" + cluster::text(items(*nodes).front(), {"ID"}));
-    EXPECT_EQ(cluster::text(*node, {"HostVolumes", "data", "Path"}), "/srv");
+    EXPECT_EQ(cluster::text(node(), {"HostVolumes", "data", "Path"}), "/srv");
     run("mount", "volume_mount {\n volume = \"data\"\n destination = \"/data\"\n}", "true");
     expect_event("mount", "driver raw_exec shows its tasks the machine's own files");
 }

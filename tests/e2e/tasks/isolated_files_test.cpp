@@ -16,15 +16,6 @@ protected:
                              const std::string& script, const std::string& more = "") {
         run(id, blocks, "exec 2>&1; " + script, "batch", more, "exec");
     }
-    // Runs shell commands in the file server's directory.
-    static void serve(const std::string& commands) {
-        std::string output;
-        const std::string script = "cd " + served_.string() + " && " + commands;
-        ASSERT_EQ(cluster::run({"/bin/sh", "-ec", script}, served_, output), 0) << output;
-    }
-    static std::string artifact(const std::string& source, const std::string& more) {
-        return "artifact {\n source = \"" + source + "\"\n" + more + "\n}\n";
-    }
     static std::string text_at(const std::string& destination, const std::string& more = "") {
         return "template {\n data = \"a\\n\"\n destination = \"" + destination + "\"\n" + more +
                "\n}\n";
@@ -61,9 +52,7 @@ TEST_F(IsolatedFiles, root_is_denied_by_name_and_by_number) {
 }
 
 TEST_F(IsolatedFiles, memory_max_counts_only_where_the_cluster_allows_it) {
-    const auto nodes = agent_->api().get("/v1/nodes");
-    const auto node = agent_->api().get("/v1/node/" + cluster::text(items(*nodes).front(), {"ID"}));
-    if (cluster::text(*node, {"Attributes", "os.cgroups.usable"}) != "true")
+    if (cluster::text(node(), {"Attributes", "os.cgroups.usable"}) != "true")
         GTEST_SKIP() << "no control groups can be made";
     run_isolated("greedy", "resources {\n memory = 20\n memory_max = 500\n}",
                  "head -c 100M /dev/zero | tail > /dev/null");
@@ -93,9 +82,9 @@ TEST_F(IsolatedFiles, a_repository_brings_no_link_that_leads_outside) {
         "git init -q -b main links; cd links; ln -s /etc out; git add .; "
         "git -c user.name=a -c user.email=a@b commit -qm one; git clone -q --bare . ../links.git; "
         "git -C ../links.git update-server-info");
-    run_isolated("whole", artifact("git::" + url("links.git"), ""), "true");
+    run_isolated("whole", artifact("git::" + url("links.git")), "true");
     expect_event("whole", "out is a link out of its folder");
-    run_isolated("part", artifact("git::" + url("links.git//out"), ""), "true");
+    run_isolated("part", artifact("git::" + url("links.git//out")), "true");
     expect_event("part", "Failed Artifact Download");
 }
 

@@ -1,18 +1,16 @@
 // Tests task resource limits under cgroups v2. The agent runs in a small virtual machine, because
 // the build machine may have only cgroups v1.
 #include <gtest/gtest.h>
-#include <stdlib.h>
 
-#include <filesystem>
 #include <string>
 
 #include "engine/schema/json_value.hpp"
 #include "tests/e2e/harness/guest.hpp"
+#include "tests/io/temporary_directory.hpp"
 
 namespace drover::agent::cluster {
 namespace {
 
-namespace fs = std::filesystem;
 using schema::JsonValue;
 
 // Each kind of limit has its own group, because a failed task stops the other tasks in its group.
@@ -104,12 +102,10 @@ std::string line_with(const std::string& text, const std::string& word) {
 
 TEST(Limits, AreEnforcedWithCgroupsV2) {
     if (const std::string why = guest::why_not(); !why.empty()) GTEST_SKIP() << why;
-    std::string folder = testing::TempDir() + "drover-guest-" + std::string(6, 'X');
-    ASSERT_NE(::mkdtemp(folder.data()), nullptr);
-    guest::Guest machine{folder};
+    const io::TemporaryDirectory folder;
+    guest::Guest machine{folder.path()};
     machine.add(DROVER_PROGRAM, "/bin/drover");
     const std::string console = machine.run(script);
-    fs::remove_all(folder);
 
     EXPECT_NE(line_with(console, "Terminated").find("OOM Killed"), std::string::npos) << console;
     const std::string cores = line_with(console, "Cpus_allowed_list");

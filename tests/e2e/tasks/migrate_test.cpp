@@ -1,28 +1,17 @@
 // Tests ephemeral disk migration between two nodes, with a server and both nodes as real processes.
 #include <gtest/gtest.h>
 
-#include <fstream>
 #include <string>
 
 #include "tests/e2e/harness/cluster.hpp"
+#include "tests/e2e/harness/job_file.hpp"
 
 namespace drover::agent::cluster {
 namespace {
 
 namespace fs = std::filesystem;
 
-constexpr const char* job_file = R"(
-job "store" {
-  group "store" {
-    ephemeral_disk {
-      sticky  = true
-      migrate = true
-    }
-    task "db" {
-      driver = "raw_exec"
-      config {
-        command = "/bin/sh"
-        args    = ["-c", <<EOT
+constexpr const char* database = R"(
 cd $NOMAD_ALLOC_DIR/data
 if [ ! -e sum ]; then
   head -c 200000000 /dev/urandom > rows
@@ -31,22 +20,18 @@ if [ ! -e sum ]; then
 fi
 echo started >> $NOMAD_TASK_DIR/starts
 exec sleep 3600
-EOT
-        ]
-      }
-      resources { cpu = 20 }
-    }
-  }
-})";
+)";
+
+const JobFile store_job{.id = "store",
+                        .script = database,
+                        .in_group = "ephemeral_disk {\n sticky = true\n migrate = true\n}",
+                        .in_task = "resources { cpu = 20 }",
+                        .task = "db"};
 
 class Migration : public testing::Test {
 protected:
     Migration() { cluster_.start(); }
 
-    [[nodiscard]] int command(const std::vector<std::string>& arguments) {
-        output_.clear();
-        return cluster_.server(0).command(arguments, output_);
-    }
     struct Location {
         std::string node, machine;
         fs::path folder;
@@ -56,9 +41,7 @@ protected:
     Location await_start(const std::string& before = "") {
         Location location;
         EXPECT_TRUE(eventually([&] {
-            const auto all = cluster_.server(0).api().get("/v1/allocations");
-            if (!all) return false;
-            for (const Json& one : items(*all)) {
+            for (const Json& one : server_.allocations("store")) {
                 if (text(one, {"ClientStatus"}) != "running" || text(one, {"NodeID"}) == before ||
                     text(one, {"DesiredStatus"}) != "run") {
                     continue;
@@ -75,10 +58,11 @@ protected:
     }
     void expect_data(const Location& location, const std::string& starts) {
         const fs::path data = location.folder / "alloc/data";
+        std::string output;
         EXPECT_EQ(
-            run({"/bin/sh", "-c", "cd " + data.string() + " && sha256sum -c sum"}, root_, output_),
+            run({"/bin/sh", "-c", "cd " + data.string() + " && sha256sum -c sum"}, root_, output),
             0)
-            << output_;
+            << output;
         EXPECT_EQ(fs::file_size(data / "rows"), 200'000'000U);
         EXPECT_EQ(fs::hard_link_count(data / "rows"), 2U);
         EXPECT_EQ(fs::read_symlink(data / "deep/link"), "../rows");
@@ -94,35 +78,30 @@ protected:
         return machine(name).memory_kib("VmHWM") / 1024;
     }
 
-    std::string output_;
     Cluster cluster_{OnLoopback{.clients = 2}};
+    const Machine& server_ = cluster_.server(0);
     const fs::path root_ = cluster_.root();
 };
 
 TEST_F(Migration, data_follows_the_allocation_and_an_interrupted_migration_restarts) {
-    std::ofstream{root_ / "store.nomad.hcl"} << job_file;
-    ASSERT_TRUE(eventually([&] {
-        return command({"job", "run", "-detach", (root_ / "store.nomad.hcl").string()}) == 0;
-    })) << output_;
+    ASSERT_TRUE(server_.await_leader());
+    server_.run_job(store_job.hcl());
     const Location first = await_start();
-    ASSERT_TRUE(eventually([&] {
-        const auto nodes = cluster_.server(0).api().get("/v1/nodes");
-        return nodes && items(*nodes).size() == 2;
-    }));
+    ASSERT_TRUE(server_.wait_until_ready(2));
     const std::string other = first.machine == "client-1" ? "client-2" : "client-1";
     const std::uint64_t sender = peak_of(first.machine), receiver = peak_of(other);
     ASSERT_GT(receiver, 0U);
-    ASSERT_EQ(command({"node", "drain", "-enable", "-yes", "-detach", first.node}), 0) << output_;
+    server_.cli({"node", "drain", "-enable", "-yes", "-detach", first.node});
     const Location second = await_start(first.node);
     ASSERT_EQ(second.machine, other);
     expect_data(second, "started\nstarted\n");
     EXPECT_LT(peak_of(first.machine), sender + 40);
     EXPECT_LT(peak_of(other), receiver + 40);
-    EXPECT_EQ(command({"alloc", "status", second.folder.filename().string()}), 0);
-    EXPECT_NE(output_.find("Has taken over the data of allocation"), std::string::npos) << output_;
+    const std::string status = server_.cli({"alloc", "status", second.folder.filename()});
+    EXPECT_TRUE(mentions(status, "Has taken over the data of allocation")) << status;
 
-    ASSERT_EQ(command({"node", "drain", "-disable", "-yes", first.node}), 0) << output_;
-    ASSERT_EQ(command({"node", "drain", "-enable", "-yes", "-detach", second.node}), 0) << output_;
+    server_.cli({"node", "drain", "-disable", "-yes", first.node});
+    server_.cli({"node", "drain", "-enable", "-yes", "-detach", second.node});
     const fs::path allocations = root_ / first.machine / "data/alloc";
     EXPECT_TRUE(eventually([&] {
         for (const auto& one : fs::directory_iterator{allocations}) {

@@ -5,9 +5,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <fstream>
 #include <map>
 
+#include "tests/e2e/harness/job_file.hpp"
 #include "tests/e2e/harness/machine.hpp"
 
 namespace drover::agent::cluster {
@@ -15,87 +15,41 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr const char* settings = R"(
-server {
-  enabled                 = true
-  bootstrap_expect        = 1
-  raft_snapshot_threshold = 20
+std::string web_service(const std::string& in_task = "") {
+    const std::string script = "umask 0; echo told; echo data > local/written; exec sleep 1000";
+    return JobFile{.id = "web", .script = script, .in_task = in_task}.hcl();
 }
-client { enabled = true }
-plugin "raw_exec" {
-  config { enabled = true }
-}
-)";
 
-constexpr const char* service = R"(
-job "NAME" {
-  group "g" {
-    task "t" {
-      driver = "raw_exec"
-      USER
-      config {
-        command = "/bin/sh"
-        args    = ["-c", "umask 0; echo told; echo data > local/written; exec sleep 1000"]
-      }
-    }
-  }
-}
-)";
-
-constexpr const char* called = R"(
-job "called" {
-  type = "batch"
-  parameterized { payload = "required" }
-  group "g" {
-    task "t" {
-      driver = "raw_exec"
-      dispatch_payload { file = "in/payload" }
-      config {
-        command = "/bin/sh"
-        args    = ["-c", "cat local/in/payload; exec sleep 1000"]
-      }
-    }
-  }
-}
-)";
-
-std::string replaced(std::string text, const std::string& what, const std::string& by) {
-    return text.replace(text.find(what), what.size(), by);
-}
+const JobFile called{.id = "called",
+                     .script = "cat local/in/payload; exec sleep 1000",
+                     .in_job = batch_type + "parameterized { payload = \"required\" }",
+                     .in_task = "dispatch_payload { file = \"in/payload\" }"};
 
 class PrivateFiles : public testing::Test {
 protected:
     ~PrivateFiles() override {
-        if (machine_) (void)machine_->stop();
+        if (machine_.runs()) (void)machine_.stop();
     }
 
     void start(mode_t umask) {
         const mode_t before = ::umask(umask);
-        if (!machine_) machine_.emplace("one", root_, settings);
-        machine_->start();
+        machine_.start();
         ::umask(before);
-        ASSERT_TRUE(machine_->wait_until_ready());
+        ASSERT_TRUE(machine_.wait_until_ready());
     }
-    void run_job(const std::string& name, const std::string& text) {
-        std::ofstream{root_ / name} << text;
-        std::string output;
-        ASSERT_EQ(machine_->command({"job", "run", "-detach", root_ / name}, output), 0) << output;
-    }
-    void await_tasks(std::size_t count) {
+    void await_tasks(int count) {
         EXPECT_TRUE(eventually([&] {
-            Api api = machine_->api();
-            const auto rows = api.get("/v1/allocations");
-            return rows &&
-                   static_cast<std::size_t>(std::ranges::count_if(items(*rows), [](auto& row) {
+            const Json rows = machine_.get("/v1/allocations");
+            return std::ranges::count_if(items(rows), [](const Json& row) {
                        return text(row, {"ClientStatus"}) == "running";
-                   })) == count;
+                   }) == count;
         }));
     }
     // Returns the path and mode of everything in the data directory that has group or other
     // permissions.
     [[nodiscard]] std::map<std::string, unsigned> open_to_others() const {
         std::map<std::string, unsigned> found;
-        const fs::path data = machine_->directory() / "data";
+        const fs::path data = machine_.data();
         const auto look_at = [&](const fs::path& path) {
             struct stat info{};
             if (::lstat(path.c_str(), &info) != 0 || S_ISLNK(info.st_mode)) return;
@@ -113,40 +67,36 @@ protected:
     }
 
     const ScratchFolder folder_;
-    const fs::path root_ = folder_.path();
-    std::optional<Machine> machine_;
+    Machine machine_{
+        "one", folder_.path(),
+        server_block("raft_snapshot_threshold = 20") + client_block() + raw_exec_block};
 };
 
 TEST_F(PrivateFiles, whatever_the_umask_nothing_of_an_agent_is_readable_for_others) {
     for (const mode_t umask : {0U, 0077U}) {
         start(umask);
-        run_job("web", replaced(replaced(service, "NAME", "web"), "USER", ""));
-        run_job("called", called);
-        std::ofstream{root_ / "payload"} << "secret";
-        std::string output;
-        ASSERT_EQ(
-            machine_->command({"job", "dispatch", "-detach", "called", root_ / "payload"}, output),
-            0)
-            << output;
+        machine_.run_job(web_service());
+        machine_.run_job(called.hcl());
+        machine_.cli({"job", "dispatch", "-detach", "called", machine_.write("payload", "secret")});
         await_tasks(umask == 0 ? 2 : 3);
         for (std::uint64_t i = 0; i < 40; ++i) {
-            (void)machine_->api().register_job(
+            (void)machine_.api().register_job(
                 register_job("job-" + std::to_string(umask) + "-" + std::to_string(i), 1, 0));
         }
-        const fs::path snapshots = machine_->directory() / "data/server/raft/snapshots";
+        const fs::path snapshots = machine_.directory() / "data/server/raft/snapshots";
         EXPECT_TRUE(eventually([&] { return !fs::is_empty(snapshots); }));
         auto open = open_to_others();
         EXPECT_EQ(open, (std::map<std::string, unsigned>{})) << "umask " << umask;
-        ASSERT_EQ(machine_->stop(), 0);
+        ASSERT_EQ(machine_.stop(), 0);
     }
 }
 
 TEST_F(PrivateFiles, loose_permissions_from_an_earlier_release_are_fixed_at_startup) {
     start(0022);
-    run_job("web", replaced(replaced(service, "NAME", "web"), "USER", ""));
+    machine_.run_job(web_service());
     await_tasks(1);
-    ASSERT_EQ(machine_->stop(), 0);
-    const fs::path data = machine_->directory() / "data";
+    ASSERT_EQ(machine_.stop(), 0);
+    const fs::path data = machine_.data();
     const auto open_up = [](const fs::path& path) {
         fs::permissions(path, fs::is_directory(path) ? fs::perms{0755} : fs::perms{0644});
     };
@@ -167,7 +117,7 @@ TEST_F(PrivateFiles, loose_permissions_from_an_earlier_release_are_fixed_at_star
 TEST_F(PrivateFiles, only_the_tasks_user_can_enter_its_allocation_directory) {
     if (::geteuid() != 0) GTEST_SKIP() << "changing the user needs root";
     start(0022);
-    run_job("web", replaced(replaced(service, "NAME", "web"), "USER", "user = \"nobody\""));
+    machine_.run_job(web_service("user = \"nobody\""));
     await_tasks(1);
     const auto open = open_to_others();
     EXPECT_EQ(open.at("."), 0711U) << "passage, and no listing";

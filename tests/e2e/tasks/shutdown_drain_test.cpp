@@ -19,13 +19,8 @@ protected:
     }
     std::string statuses() {
         std::string all;
-        const Json list = server_.api().get("/v1/job/web/allocations").value_or(Json{});
-        for (const Json& one : items(list)) all += text(one, {"ClientStatus"}) + " ";
+        for (const Json& one : server_.allocations("web")) all += text(one, {"ClientStatus"}) + " ";
         return all;
-    }
-    void expect_log(const std::string& part) {
-        const std::string log = node_.logged();
-        EXPECT_NE(log.find(part), std::string::npos) << log;
     }
 
     DevMachine server_{"client {\n memory_total_mb = 1\n}\n"};
@@ -36,7 +31,7 @@ TEST_F(DrainOnShutdown, tasks_that_cannot_move_stop_at_the_deadline) {
     ASSERT_NO_FATAL_FAILURE(start_node("true", "deadline = \"1s\""));
     EXPECT_EQ(node_.stop(), 0);
     EXPECT_EQ(statuses(), "complete complete ");
-    expect_log("the drain has ended");
+    EXPECT_TRUE(mentions(node_.logged(), "the drain has ended"));
 }
 
 TEST_F(DrainOnShutdown, force_does_not_wait_for_the_deadline) {
@@ -49,7 +44,7 @@ TEST_F(DrainOnShutdown, an_agent_that_never_leaves_warns_and_keeps_its_tasks) {
     ASSERT_NO_FATAL_FAILURE(start_node("false", "force = true"));
     EXPECT_EQ(node_.stop(), 0);
     EXPECT_EQ(statuses(), "running running ");
-    expect_log("client.drain_on_shutdown has no effect");
+    EXPECT_TRUE(mentions(node_.logged(), "client.drain_on_shutdown has no effect"));
 }
 
 TEST_F(DrainOnShutdown, an_agent_without_servers_says_so_and_exits) {
@@ -57,7 +52,7 @@ TEST_F(DrainOnShutdown, an_agent_without_servers_says_so_and_exits) {
     server_.pause();
     EXPECT_EQ(node_.stop(), 0);
     server_.resume();
-    expect_log("the drain did not start");
+    EXPECT_TRUE(mentions(node_.logged(), "the drain did not start"));
 }
 
 }  // namespace

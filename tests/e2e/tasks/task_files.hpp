@@ -7,7 +7,10 @@
 
 #include <fstream>
 
+#include "tests/e2e/harness/job_file.hpp"
 #include "tests/e2e/harness/test_agent.hpp"
+#include "tests/e2e/harness/texts.hpp"
+#include "tests/e2e/harness/two_agents.hpp"
 
 namespace drover::agent {
 
@@ -45,22 +48,17 @@ protected:
     static void run(const std::string& id, const std::string& blocks, const std::string& script,
                     const std::string& type = "batch", const std::string& more = "",
                     const std::string& driver = "raw_exec") {
-        const fs::path file = agent_->directory() / (id + ".nomad.hcl");
-        std::ofstream{file}
-            << "job \"" << id << "\" {\n type = \"" << type
-            << "\"\n group \"g\" {\n restart {\n attempts = 0\n mode = \"fail\"\n }\n"
-            << " reschedule {\n attempts = 0\n unlimited = false\n }\n"
-            << " volume \"data\" {\n source = \"data\"\n }\n"
-            << " task \"t\" {\n driver = \"" << driver << "\"\n"
-            << blocks << "\n config {\n command = \"/bin/sh\"\n args = [\"-c\", <<EOS\n"
-            << script << "\nEOS\n ]\n }\n }\n"
-            << more << " }\n}\n";
-        std::string output;
-        EXPECT_EQ(agent_->command({"job", "run", "-detach", file.string()}, output), 0) << output;
+        const cluster::JobFile file{.id = id,
+                                    .script = script,
+                                    .in_job = "type = \"" + type + "\"",
+                                    .in_group = cluster::no_restarts + cluster::no_rescheduling +
+                                                "volume \"data\" { source = \"data\" }\n" + more,
+                                    .in_task = blocks,
+                                    .driver = driver};
+        agent_->run_job(file.hcl());
     }
-    static Json allocation(const std::string& id) {
-        auto list = agent_->api().get("/v1/job/" + id + "/allocations");
-        return list && !items(*list).empty() ? items(*list).front() : Json{};
+    static std::string allocation_of(const std::string& id) {
+        return cluster::text(agent_->first_allocation(id), {"ID"});
     }
     // Searches for the allocation directory, because a dev agent keeps its data in a temporary
     // subdirectory of data_dir.
@@ -73,35 +71,41 @@ protected:
         return {};
     }
     static std::string output_of(const std::string& id) {
-        return cluster::content_of(directory_of(cluster::text(allocation(id), {"ID"})) /
-                                   "alloc/logs/t.stdout.0");
+        return cluster::content_of(directory_of(allocation_of(id)) / "alloc/logs/t.stdout.0");
     }
     static void expect_output(const std::string& id, const std::string& expected) {
         EXPECT_TRUE(eventually([&] { return output_of(id) == expected; }))
             << output_of(id) << events_of(id);
     }
     static std::string events_of(const std::string& id) {
-        std::string text;
-        const Json one = allocation(id);
-        for (const Json& event : items(cluster::at(one, {"TaskStates", "t", "Events"})))
-            text += cluster::text(event, {"Type"}) + ": " +
-                    cluster::text(event, {"DisplayMessage"}) + "\n";
-        return text;
+        return cluster::TwoAgents::events(agent_->first_allocation(id));
     }
     static void expect_event(const std::string& id, const std::string& part) {
         EXPECT_TRUE(eventually([&] { return events_of(id).find(part) != std::string::npos; }))
             << events_of(id);
     }
+    static Json node() {
+        const std::string id = cluster::text(items(agent_->get("/v1/nodes")).at(0), {"ID"});
+        return agent_->get("/v1/node/" + id);
+    }
+
+    // Runs shell commands in the file server's directory, and returns their output.
+    static std::string serve(const std::string& commands) {
+        std::string output;
+        const std::string script = "cd " + served_.string() + " && " + commands;
+        EXPECT_EQ(cluster::run({"/bin/sh", "-ec", script}, served_, output), 0) << output;
+        return output;
+    }
+
+    static std::string artifact(const std::string& source, const std::string& more = "") {
+        return "artifact {\n source = \"" + source + "\"\n" + more + "\n}\n";
+    }
+
     static std::string url(const std::string& name) {
         return "http://127.0.0.1:" + std::to_string(ports_->first()) + "/" + name;
     }
     static std::size_t requests_for(const std::string& name) {
-        const std::string log = cluster::content_of(served_ / "requests");
-        std::size_t count = 0;
-        for (std::size_t at = log.find("/" + name); at != std::string::npos;
-             at = log.find("/" + name, at + 1))
-            ++count;
-        return count;
+        return cluster::occurrences(cluster::content_of(served_ / "requests"), "/" + name);
     }
 
     static inline cluster::DevMachine* agent_ = nullptr;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <gtest/gtest.h>
+#include <unistd.h>
 
 #include <filesystem>
 #include <optional>
@@ -25,6 +26,14 @@ struct Program {
 [[nodiscard]] const Program& previous();
 // Returns the reason why the previous release cannot run, or an empty string if it can.
 [[nodiscard]] std::string previous_skip_reason();
+
+class WithPreviousRelease : public testing::Test {
+protected:
+    void SetUp() override {
+        if (const auto why = previous_skip_reason(); !why.empty()) GTEST_SKIP() << why;
+        if (::geteuid() != 0) GTEST_SKIP() << "raw_exec tasks need root";
+    }
+};
 
 // Servers and one node, which tests/golden knows as "server-1" and "client".
 class Agents : public cluster::Cluster {

@@ -2,6 +2,7 @@
 // before their workstations.
 #include <unistd.h>
 
+#include "engine/base/strings.hpp"
 #include "tests/e2e/upgrade/life.hpp"
 
 namespace drover::agent::releases {
@@ -29,13 +30,11 @@ protected:
 
     void expect_all(const std::vector<CliCase>& table) {
         for (const CliCase& one : table) {
-            std::string command_line, output;
-            for (const std::string& word : one.words) command_line += word + " ";
+            SCOPED_TRACE(joined(one.words, " "));
+            std::string output;
             EXPECT_EQ(agents->server(0).command(one.words, output, previous().path), one.code)
-                << command_line << "\n"
                 << output;
-            EXPECT_NE(output.find(one.expected), std::string::npos) << command_line << "\n"
-                                                                    << output;
+            EXPECT_NE(output.find(one.expected), std::string::npos) << output;
         }
     }
     std::string first_id(const std::string& path) {

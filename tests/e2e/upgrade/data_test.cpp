@@ -1,6 +1,5 @@
 // Starts current agents on the previous release's data directories, and checks that no state is
 // lost and tasks keep running. A downgrade must also work until the upgrade is finalized.
-#include <unistd.h>
 
 #include "tests/e2e/upgrade/contents.hpp"
 #include "tests/e2e/upgrade/life.hpp"
@@ -10,13 +9,7 @@ namespace {
 
 using cluster::eventually;
 
-class PreviousData : public testing::Test {
-protected:
-    void SetUp() override {
-        if (const auto why = previous_skip_reason(); !why.empty()) GTEST_SKIP() << why;
-        if (::geteuid() != 0) GTEST_SKIP() << "raw_exec tasks need root";
-    }
-};
+using PreviousData = WithPreviousRelease;
 
 TEST_F(PreviousData, survives_upgrade_and_downgrade_while_tasks_run) {
     Agents agents{1};

@@ -1,61 +1,53 @@
 #include "tests/e2e/upgrade/life.hpp"
 
 #include <algorithm>
-#include <fstream>
+
+#include "engine/base/strings.hpp"
+#include "tests/e2e/harness/job_file.hpp"
 
 namespace drover::agent::releases {
 namespace {
 
 using cluster::eventually;
 
-std::string group(const std::string& command, int count) {
-    return "  group \"group\" {\n    count = " + std::to_string(count) +
-           "\n    task \"main\" {\n      driver = \"raw_exec\"\n      config {\n"
-           "        command = \"/bin/sh\"\n        args    = [\"-c\", \"" +
-           command +
-           "\"]\n      }\n      resources {\n        cpu    = 20\n        memory = 16\n      }\n"
-           "    }\n  }\n}\n";
-}
-
 // The task of the job "web" prints the line that tasks_of() expects.
 std::string job_file(const std::string& id) {
+    cluster::JobFile file{
+        .id = id, .in_task = cluster::resources_block(20, 16), .group = "group", .task = "main"};
     if (id == "web") {
-        return "job \"web\" {\n  update {\n    min_healthy_time = \"0s\"\n  }\n" +
-               group("echo started $$; exec sleep 3600", 2);
+        file.script = "echo started $$; exec sleep 3600";
+        file.in_job = "update { min_healthy_time = \"0s\" }";
+        file.in_group = "count = 2";
+    } else {
+        file.script = "true";
+        file.in_job = cluster::batch_type +
+                      (id == "nightly" ? "periodic { crons = [\"@daily\"] }" : "parameterized {}");
     }
-    const std::string kind =
-        id == "nightly" ? "periodic {\n    crons = [\"@daily\"]\n  }\n" : "parameterized {}\n";
-    return "job \"" + id + "\" {\n  type = \"batch\"\n  " + kind + group("true", 1);
+    return file.hcl();
 }
 
 }  // namespace
 
 std::string expect_success(Agents& agents, const Program& program, std::vector<std::string> words) {
-    std::string command_line = program.release;
-    for (const std::string& word : words) command_line += " " + word;
+    SCOPED_TRACE(program.release + " " + joined(words, " "));
     std::string output;
-    EXPECT_EQ(agents.server(0).command(std::move(words), output, program.path), 0)
-        << command_line << "\n"
-        << output;
+    EXPECT_EQ(agents.server(0).command(std::move(words), output, program.path), 0) << output;
     return output;
 }
 
 void populate(Agents& agents, const Program& program) {
-    const auto file = [&](const std::string& name, const std::string& content) {
-        const auto path = agents.server(0).directory() / name;
-        std::ofstream{path} << content;
-        return path.string();
-    };
+    const Machine& server = agents.server(0);
     expect_success(agents, program,
                    {"namespace", "apply", "-description", "a team of ours", "team"});
-    expect_success(
-        agents, program,
-        {"node", "pool", "apply",
-         file("pool.hcl", "node_pool \"edge\" {\n  description = \"near the users\"\n}\n")});
+    expect_success(agents, program,
+                   {"node", "pool", "apply",
+                    server.write("pool.hcl",
+                                 "node_pool \"edge\" {\n  description = \"near the users\"\n}\n")});
     expect_success(agents, program,
                    {"operator", "scheduler", "set-config", "-preempt-service-scheduler=true"});
     for (const std::string id : {"web", "nightly", "encode"}) {
-        expect_success(agents, program, {"job", "run", "-detach", file(id + ".hcl", job_file(id))});
+        expect_success(agents, program,
+                       {"job", "run", "-detach", server.write(id + ".hcl", job_file(id))});
     }
     expect_success(agents, program, {"var", "put", "nomad/jobs/web", "password=of the shop"});
     expect_success(agents, program, {"job", "tag", "apply", "-name", "first", "web"});

@@ -1,7 +1,6 @@
 // Upgrades three servers from the previous release one at a time and downgrades them again, while
 // tasks run and jobs are written. After the upgrade is finalized, the previous release must refuse
 // to start.
-#include <unistd.h>
 
 #include "engine/state/features.hpp"
 #include "tests/e2e/upgrade/life.hpp"
@@ -12,13 +11,7 @@ namespace {
 using cluster::eventually;
 using cluster::number;
 
-class RollingUpgrade : public testing::Test {
-protected:
-    void SetUp() override {
-        if (const auto why = previous_skip_reason(); !why.empty()) GTEST_SKIP() << why;
-        if (::geteuid() != 0) GTEST_SKIP() << "raw_exec tasks need root";
-    }
-};
+using RollingUpgrade = WithPreviousRelease;
 
 TEST_F(RollingUpgrade, upgrades_and_downgrades_one_server_at_a_time_until_finalized) {
     Agents agents{3};

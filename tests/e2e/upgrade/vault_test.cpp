@@ -1,33 +1,20 @@
 // Upgrades and downgrades a node whose task holds a Vault token, a leased secret and a template.
 #include <gtest/gtest.h>
-#include <unistd.h>
-
-#include <fstream>
 
 #include "tests/agent/client/consul_vault/stand_ins.hpp"
+#include "tests/e2e/harness/job_file.hpp"
 #include "tests/e2e/upgrade/agents.hpp"
 
 namespace drover::agent::releases {
 namespace {
 
-constexpr const char* job_with_lease = R"(job "web" {
-  group "g" {
-    task "t" {
-      driver = "raw_exec"
-      config {
-        command = "/bin/sh"
-        args    = ["-c", "cat local/user >> local/starts; exec sleep 600"]
-      }
-      vault {
-        role = "app"
-      }
+const cluster::JobFile job_with_lease{
+    .id = "web", .script = "cat local/user >> local/starts; exec sleep 600", .in_task = R"(
+      vault { role = "app" }
       template {
         destination = "local/user"
         data        = "{{with secret \"db/creds/app\"}}{{.Data.user}}{{end}}"
-      }
-    }
-  }
-})";
+      })"};
 
 // Waits until the node has renewed both the token and the lease twice more.
 bool renews_again(external::VaultStandIn& vault) {
@@ -39,24 +26,22 @@ bool renews_again(external::VaultStandIn& vault) {
     return cluster::eventually([&] { return renewals() >= before + 2; });
 }
 
-TEST(UpgradeWithVault, a_task_keeps_its_process_its_token_and_its_lease) {
-    if (const auto why = previous_skip_reason(); !why.empty()) GTEST_SKIP() << why;
-    if (::geteuid() != 0) GTEST_SKIP() << "raw_exec tasks need root";
+using UpgradeWithVault = WithPreviousRelease;
+
+TEST_F(UpgradeWithVault, a_task_keeps_its_process_its_token_and_its_lease) {
     external::VaultStandIn vault;
     Agents agents{1};
     agents.client(0).amend("vault {\n enabled = true\n address = \"" + vault.http.url() +
                            "\"\n}\n");
     agents.run(previous());
     ASSERT_TRUE(cluster::eventually([&] { return agents.is_ready(); }));
-    const auto file = agents.client(0).directory() / "web.hcl";
-    std::ofstream{file} << job_with_lease;
+    const std::string file = agents.client(0).write("web.hcl", job_with_lease.hcl());
     std::string output;
     ASSERT_EQ(agents.client(0).command({"job", "run", "-detach", file}, output, previous().path), 0)
         << output;
     ASSERT_TRUE(cluster::eventually([&] { return agents.runs("web", 1); }));
-    const Json list = agents.get("/v1/job/web/allocations").value_or(Json{});
-    const auto task =
-        agents.client(0).data() / "alloc" / cluster::text(cluster::items(list).at(0), {"ID"}) / "t";
+    const std::string id = cluster::text(agents.server(0).first_allocation("web"), {"ID"});
+    const auto task = agents.client(0).data() / "alloc" / id / "t";
 
     for (const Program* const next : {&current(), &previous(), &current()}) {
         SCOPED_TRACE(next->release);

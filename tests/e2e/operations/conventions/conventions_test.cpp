@@ -1,17 +1,14 @@
 // Tests the conventions of the HTTP API against a real server. See README.md.
 #include <gtest/gtest.h>
 
-#include <arpa/inet.h>
 #include <sys/resource.h>
-#include <sys/socket.h>
-#include <unistd.h>
 #include <zlib.h>
 
-#include <array>
 #include <deque>
 
 #include "io/http/gzip.hpp"
 #include "tests/e2e/harness/fleet.hpp"
+#include "tests/e2e/harness/raw_connection.hpp"
 #include "tests/e2e/harness/test_agent.hpp"
 
 namespace drover::agent::cluster {
@@ -50,51 +47,13 @@ std::string ids_in(const Json& list) {
     return ids;
 }
 
-// A raw TCP connection that sends the given bytes and reads only during receives().
-class RawConnection {
-public:
-    explicit RawConnection(std::uint16_t port, std::string_view bytes = {})
-        : socket_{::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)} {
-        const int buffer = 4096;
-        const timeval limit{patience.count(), 0};
-        ::setsockopt(socket_, SOL_SOCKET, SO_RCVBUF, &buffer, sizeof buffer);
-        ::setsockopt(socket_, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
-        sockaddr_in where{};
-        where.sin_family = AF_INET;
-        where.sin_port = htons(port);
-        where.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-        EXPECT_EQ(::connect(socket_, reinterpret_cast<const sockaddr*>(&where), sizeof where), 0);
-        if (!bytes.empty()) (void)::send(socket_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
-    }
-    ~RawConnection() { ::close(socket_); }
-    RawConnection(const RawConnection&) = delete;
-    RawConnection& operator=(const RawConnection&) = delete;
-
-    [[nodiscard]] bool receives(std::string_view expected) const {
-        std::string all;
-        std::array<char, 4096> buffer{};
-        while (all.find(expected) == std::string::npos) {
-            const ssize_t got = ::recv(socket_, buffer.data(), buffer.size(), 0);
-            if (got <= 0) return false;
-            all.append(buffer.data(), static_cast<std::size_t>(got));
-        }
-        return true;
-    }
-
-private:
-    int socket_;
-};
-
 class Conventions : public testing::Test {
 protected:
     void start(const std::string& settings = "") {
         server_.emplace(server_block() + settings + "\nlimits { http_max_conns_per_client = 0 }\n",
                         "server-1");
         http_ = server_->connect();
-        ASSERT_TRUE(eventually([&] {
-            const auto leader = http_->request("GET", "/v1/status/leader");
-            return leader && leader->status == 200;
-        }));
+        ASSERT_TRUE(server_->await_leader());
     }
     [[nodiscard]] std::uint16_t port() { return server_->http(); }
 
@@ -117,10 +76,10 @@ protected:
         return put("/v1/search/fuzzy" + query, R"({"Context":"all","Text":")" + part + "\"}");
     }
 
+    std::optional<TestAgent> server_;
     std::string token_;
 
 private:
-    std::optional<TestAgent> server_;
     std::unique_ptr<io::HttpClient> http_;
 };
 
@@ -280,7 +239,7 @@ TEST_F(Conventions, versions_are_diffed_against_the_requested_version_or_tag) {
 
 TEST_F(Conventions, statuses_show_the_job_that_changed_last_first_with_its_allocations) {
     start();
-    const Fleet fleet{"127.0.0.1:" + std::to_string(port() + 1), 1, Fleet::Duty::heartbeats};
+    const Fleet fleet{server_->rpc(), 1, Fleet::Duty::heartbeats};
     ASSERT_TRUE(fleet.wait_until_ready());
     put_job("parent", R"("Type":"batch","ParameterizedJob":{},)");
     put("/v1/job/parent/dispatch", "{}");
@@ -312,7 +271,7 @@ TEST_F(Conventions, statuses_show_the_job_that_changed_last_first_with_its_alloc
 
 TEST_F(Conventions, a_cached_allocation_list_is_invalidated_even_if_its_index_is_unchanged) {
     start();
-    const Fleet fleet{"127.0.0.1:" + std::to_string(port() + 1), 1, Fleet::Duty::heartbeats};
+    const Fleet fleet{server_->rpc(), 1, Fleet::Duty::heartbeats};
     ASSERT_TRUE(fleet.wait_until_ready());
     put("/v1/jobs", R"({"Job":{"ID":"web","TaskGroups":[{"Name":"g","Count":1,
         "Tasks":[{"Name":"t","Driver":"mock_driver"}]}]}})");
@@ -388,13 +347,15 @@ TEST_F(Conventions, stalled_clients_block_neither_writes_nor_other_readers) {
     start();
     const std::string ballast = R"("Meta":{"a":")" + std::string(100'000, 'a') + "\"},";
     std::deque<RawConnection> stalled;
+    const ConnectionOptions narrow{.receive_buffer = 4096};
     for (int i = 0; i < 4; ++i) {
-        stalled.emplace_back(port(), "GET /v1/event/stream?topic=Job HTTP/1.1\r\n\r\n");
-        stalled.emplace_back(port(), "PUT /v1/jobs HTTP/1.1\r\nContent-Length: 100\r\n\r\n{");
+        stalled.emplace_back(port(), "GET /v1/event/stream?topic=Job HTTP/1.1\r\n\r\n", narrow);
+        stalled.emplace_back(port(), "PUT /v1/jobs HTTP/1.1\r\nContent-Length: 100\r\n\r\n{",
+                             narrow);
     }
     for (int i = 0; i < 60; ++i) put_job("job-" + std::to_string(i), ballast);
     for (int i = 0; i < 4; ++i) {
-        stalled.emplace_back(port(), "GET /v1/jobs?meta=true HTTP/1.1\r\n\r\n");
+        stalled.emplace_back(port(), "GET /v1/jobs?meta=true HTTP/1.1\r\n\r\n", narrow);
         EXPECT_TRUE(stalled.back().receives(" 200 "));
     }
     put_job("after");

@@ -11,6 +11,7 @@
 #include "agent/debug/paced_answer.hpp"
 #include "agent/log/subscription.hpp"
 #include "engine/membership/federation.hpp"
+#include "tests/e2e/harness/job_file.hpp"
 #include "tests/e2e/harness/test_agent.hpp"
 #include "tests/e2e/security/tls/rig.hpp"
 
@@ -328,7 +329,7 @@ TEST_F(OneFederation, marks_a_silent_server_as_failed_and_later_removes_it) {
 // selects the field to return.
 Names listed(const Machine& machine, const std::string& path, const char* list = nullptr,
              const char* member = nullptr) {
-    const Json answer = machine.api().get(path).value_or(Json{});
+    const Json answer = machine.get(path);
     Names names;
     for (const Json& one : items(list == nullptr ? answer : cluster::at(answer, {list})))
         names.push_back(member == nullptr ? text(one, {}) : text(one, {member}));
@@ -500,23 +501,19 @@ TEST(DevAgent, starts_and_registers_with_the_configuration_of_nomads_client_test
           "options":{"test.tighten_network_timeouts":"true","driver.allowlist":"raw_exec"}}})";
     Machine dev{"dev", folder.path(), "", {"-config", file, "-dev", "-network-speed=77"}};
     dev.start();
-    ASSERT_TRUE(eventually([&] {
-        return listed(dev, "/v1/nodes", nullptr, "Status") == Names{"ready"};
-    })) << dev.logged();
+    ASSERT_TRUE(dev.wait_until_ready());
     const std::string id = listed(dev, "/v1/nodes", nullptr, "ID").at(0);
     const std::string node = dev.send("GET", "/v1/node/" + id).body;
     for (const char* part : {R"("SchedulingEligibility":"ineligible")", R"("NodeMaxAllocs":3)",
                              R"("nomad.service_discovery":"false")", R"("MBits":77)"})
         EXPECT_TRUE(says(node, part));
 
-    std::string output;
-    ASSERT_EQ(dev.command({"node", "eligibility", "-enable", id}, output), 0) << output;
-    const std::string job = (folder.path() / "web.hcl").string();
-    std::ofstream{job} << "job \"web\" {\ngroup \"web\" {\nservice {\nname = \"web\"\n"
-                          "provider = \"nomad\"\n}\ntask \"web\" {\ndriver = \"raw_exec\"\n"
-                          "config {\ncommand = \"/bin/true\"\n}\n}\n}\n}\n";
-    EXPECT_EQ(dev.command({"job", "plan", job}, output), 1);
-    EXPECT_TRUE(says(output, "nomad.service_discovery"));
+    dev.cli({"node", "eligibility", "-enable", id});
+    const cluster::JobFile web{.id = "web",
+                               .script = "true",
+                               .in_group = "service {\nname = \"web\"\nprovider = \"nomad\"\n}"};
+    const std::string plan = dev.cli({"job", "plan", dev.write("web.hcl", web.hcl())}, 1);
+    EXPECT_TRUE(says(plan, "nomad.service_discovery"));
     EXPECT_EQ(dev.stop(), 0);
 }
 

@@ -90,15 +90,11 @@ TEST_F(PoisonedData, the_server_and_the_node_open_and_run) {
     server.start();
     ASSERT_NO_FATAL_FAILURE(expect_repaired_state(server));
     node.start();
-    Api api = server.api();
-    const auto reports_the_event = [&] {
-        const auto allocations = api.get("/v1/job/typo/allocations");
-        return allocations && schema::print_json(*allocations).find("\uFFFDD") != std::string::npos;
-    };
-    EXPECT_TRUE(eventually(reports_the_event)) << node.logged();
+    EXPECT_TRUE(eventually(
+        [&] { return mentions(schema::print_json(server.allocations("typo")), "\uFFFDD"); }));
     EXPECT_TRUE(node.runs());
-    std::string output;
-    EXPECT_EQ(server.command({"operator", "snapshot", "save", root / "new.snapshot"}, output), 0);
+    const std::string output =
+        server.cli({"operator", "snapshot", "save", root / "new.snapshot"}, 0, 3);
     EXPECT_EQ(output.find("UTF-8"), std::string::npos) << output;
 }
 

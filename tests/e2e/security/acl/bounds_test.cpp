@@ -2,58 +2,28 @@
 // that no single request starves the others.
 #include <gtest/gtest.h>
 
-#include <arpa/inet.h>
-#include <sys/socket.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <array>
 #include <list>
 
 #include "engine/base/percent_encoding.hpp"
+#include "tests/e2e/harness/raw_connection.hpp"
+#include "tests/e2e/harness/texts.hpp"
 #include "tests/e2e/security/acl/acl_cluster.hpp"
 
 namespace drover::agent::cluster {
 namespace {
 
 // Sends a request line and headers verbatim, and never sends the announced body.
-class OpenRequest {
-public:
-    OpenRequest(const Machine& to, const std::string& token, const std::string& line,
-                const std::string& headers = {}) {
-        sockaddr_in where{};
-        where.sin_family = AF_INET;
-        where.sin_port = htons(to.http());
-        where.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-        const timeval timeout{60, 0};
-        ::setsockopt(socket_, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout);
-        EXPECT_EQ(::connect(socket_, reinterpret_cast<const sockaddr*>(&where), sizeof where), 0);
-        const std::string bytes = line +
-                                  " HTTP/1.1\r\nHost: agent:4646\r\nX-Nomad-Token: " + token +
-                                  "\r\n" + headers + "\r\n";
-        (void)::send(socket_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
-    }
-    ~OpenRequest() { ::close(socket_); }
-    OpenRequest(const OpenRequest&) = delete;
-    OpenRequest& operator=(const OpenRequest&) = delete;
+RawConnection open_request(const Machine& to, const std::string& token, const std::string& line,
+                           const std::string& headers = {}) {
+    return RawConnection{to.http(), line + " HTTP/1.1\r\nHost: agent:4646\r\nX-Nomad-Token: " +
+                                        token + "\r\n" + headers + "\r\n"};
+}
 
-    // Returns the start of the first response, from the status code onward. Returns an empty string
-    // if no data arrived, as with MSG_DONTWAIT.
-    [[nodiscard]] std::string answer(int flags = 0) const {
-        std::array<char, 4096> buffer{};
-        const ssize_t got = ::recv(socket_, buffer.data(), buffer.size(), flags);
-        return got > 9 ? std::string{buffer.data() + 9, static_cast<std::size_t>(got - 9)} : "";
-    }
-    [[nodiscard]] std::string status() const { return answer().substr(0, 3); }
-
-private:
-    int socket_ = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-};
-
-std::string many_times(const std::string& part, std::size_t times) {
-    std::string whole;
-    for (std::size_t i = 0; i < times; ++i) whole += part;
-    return whole;
+// Returns the status code of the first response.
+std::string status_at(const RawConnection& request) {
+    return request.read().erase(0, std::string_view{"HTTP/1.1 "}.size()).substr(0, 3);
 }
 
 void expect_answer(const io::HttpResponse& response, unsigned status, const std::string& part) {
@@ -80,11 +50,10 @@ TEST(Bounds, text_that_is_not_utf8_is_refused_and_its_part_is_named) {
                   "column 21: Items.key: a string is not UTF-8");
     expect_answer(send(agent, root, "PUT", "/v1/jobs", R"({"Job":{"Datacenters":["a","\ud800"]}})"),
                   400, "Job.Datacenters[1]: a string is not UTF-8: \\ud800 is half");
-    EXPECT_NE(OpenRequest(agent, root, "GET /v1/vars", "Origin: \xe9\r\n")
-                  .answer()
-                  .find("the header Origin is not UTF-8"),
-              std::string::npos);
-    EXPECT_EQ(OpenRequest(agent, root, "GET /v1/vars", "X-Of-A-Proxy: \xe9\r\n").status(), "200");
+    EXPECT_TRUE(open_request(agent, root, "GET /v1/vars", "Origin: \xe9\r\n")
+                    .receives("the header Origin is not UTF-8"));
+    EXPECT_EQ(status_at(open_request(agent, root, "GET /v1/vars", "X-Of-A-Proxy: \xe9\r\n")),
+              "200");
     expect_answer(send(agent, root, "GET", "/v1/job/caf%c3%a9"), 404, "job not found");
 }
 
@@ -127,12 +96,10 @@ TEST(Bounds, a_body_is_read_only_if_the_caller_is_authorized) {
         {"", "GET /v1/agent/health", large, "413"}};
     for (const Machine* agent : {&cluster.server(), &cluster.node()}) {
         for (const auto& [token, line, headers, status] : rows)
-            EXPECT_EQ(OpenRequest(*agent, token, line, headers).status(), status) << line;
-        EXPECT_NE(
-            OpenRequest(*agent, root, "PUT /v1/operator/snapshot", "Content-Length: 3000000000\r\n")
-                .answer()
-                .find("exceeds 2147483648 bytes (2 GiB)"),
-            std::string::npos);
+            EXPECT_EQ(status_at(open_request(*agent, token, line, headers)), status) << line;
+        EXPECT_TRUE(open_request(*agent, root, "PUT /v1/operator/snapshot",
+                                 "Content-Length: 3000000000\r\n")
+                        .receives("exceeds 2147483648 bytes (2 GiB)"));
     }
 }
 
@@ -141,10 +108,10 @@ TEST(Bounds, a_body_that_needs_too_much_memory_to_parse_is_rejected) {
     const auto put = [&](const std::string& body) {
         return send(cluster.server(), cluster.management.secret, "PUT", "/v1/jobs", body);
     };
-    expect_answer(put("[" + many_times("0,", 1'000'000) + "0]"), 400, "33554432 bytes of memory");
+    expect_answer(put("[" + repeated("0,", 1'000'000) + "0]"), 400, "33554432 bytes of memory");
     for (const char* group : {"{},", "null,"}) {
         expect_answer(
-            put(R"({"Job":{"ID":"x","TaskGroups":[)" + many_times(group, 200'000) + "{}]}}"), 400,
+            put(R"({"Job":{"ID":"x","TaskGroups":[)" + repeated(group, 200'000) + "{}]}}"), 400,
             "the objects up to here take more than 33554432 bytes");
     }
     expect_answer(put(idle_job("padded") + std::string(2U << 20U, ' ')), 200, "JobModifyIndex");
@@ -172,13 +139,13 @@ TEST(Bounds, pagination_continues_past_an_id_that_is_invalid_in_a_header) {
 TEST(Bounds, a_web_socket_from_a_page_of_another_host_is_refused) {
     AclCluster& cluster = AclCluster::shared();
     const auto status_from = [&](const std::string& origin) {
-        return OpenRequest{cluster.server(), cluster.management.secret,
-                           "GET /v1/client/allocation/" + cluster.allocation +
-                               "/exec?ws_handshake=true&command=%5B%22true%22%5D",
-                           "Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13"
-                           "\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\nOrigin: " +
-                               origin + "\r\n"}
-            .status();
+        return status_at(
+            open_request(cluster.server(), cluster.management.secret,
+                         "GET /v1/client/allocation/" + cluster.allocation +
+                             "/exec?ws_handshake=true&command=%5B%22true%22%5D",
+                         "Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13"
+                         "\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\nOrigin: " +
+                             origin + "\r\n"));
     };
     for (const char* origin : {"http://other:4646", "http://agent", "null"})
         EXPECT_EQ(status_from(origin), "403") << origin;
@@ -191,13 +158,13 @@ TEST(Bounds, slow_filters_block_neither_other_reads_nor_shutdown) {
     Machine& agent = cluster.server();
     ASSERT_EQ(send(agent, root, "PUT", "/v1/jobs", idle_job("two")).status, 200U);
     const std::string slow =
-        "/v1/jobs?filter=" + percent_encoded(many_times("any TaskGroups as g { ", 40) +
-                                             "g.Name == x" + many_times(" }", 40));
+        "/v1/jobs?filter=" + percent_encoded(repeated("any TaskGroups as g { ", 40) +
+                                             "g.Name == x" + repeated(" }", 40));
     expect_answer(send(agent, root, "GET", slow), 400, "exceeds the limit of 10000000 steps");
-    std::list<OpenRequest> waiting;
-    for (int i = 0; i < 80; ++i) waiting.emplace_back(agent, root, "GET " + slow);
-    const auto is_answered = [](const OpenRequest& one) {
-        return !one.answer(MSG_DONTWAIT | MSG_PEEK).empty();
+    std::list<RawConnection> waiting;
+    for (int i = 0; i < 80; ++i) waiting.push_back(open_request(agent, root, "GET " + slow));
+    const auto is_answered = [](const RawConnection& one) {
+        return !one.read(MSG_DONTWAIT | MSG_PEEK).empty();
     };
     ASSERT_TRUE(eventually([&] { return std::ranges::any_of(waiting, is_answered); }));
     expect_answer(send(agent, root, "GET", "/v1/jobs?filter=ID==two"), 200, "two");

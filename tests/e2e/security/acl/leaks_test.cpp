@@ -16,6 +16,7 @@
 #include "engine/schema/json.hpp"
 #include "engine/schema/json/json_text.hpp"
 #include "engine/schema/options.pb.h"
+#include "tests/e2e/harness/texts.hpp"
 #include "tests/e2e/security/acl/walked_routes.hpp"
 #include "tests/io/certificates.hpp"
 
@@ -132,10 +133,7 @@ TEST(Secrets, every_secret_field_and_key_has_a_mark) {
     std::size_t written = 0;  // includes messages outside requests and responses
     for (const auto& file : fs::directory_iterator{DROVER_SCHEMA_DIR}) {
         if (file.path().extension() != ".proto") continue;
-        const std::string source = content_of(file.path());
-        for (auto at = source.find("(secret)"); at != std::string::npos;
-             at = source.find("(secret)", at + 1))
-            ++written;
+        written += occurrences(content_of(file.path()), "(secret)");
     }
     EXPECT_EQ(written, known.size());
     for (const KnownKey& key : known_keys()) {
@@ -178,11 +176,7 @@ class Leaks : public testing::Test {
 protected:
     // Replaces each placeholder such as "<variable>" with the marker of that name.
     [[nodiscard]] std::string marked(std::string form) const {
-        for (const auto& [name, mark] : marks) {
-            for (auto at = form.find('<' + name + '>'); at != std::string::npos;
-                 at = form.find('<' + name + '>'))
-                form.replace(at, name.size() + 2, mark);
-        }
+        for (const auto& [name, mark] : marks) form = replaced(form, '<' + name + '>', mark);
         return form;
     }
 
@@ -236,9 +230,7 @@ protected:
             telemetry { circonus_api_token = "<other systems token>" }
             )") + "keyring \"aead\" { key_file = \"" +
                    authority.path("wrapping.key") + "\" }\n" +
-                   "tls {\nrpc = true\nrpc_upgrade_mode = true\nca_file = \"" + files.ca_file +
-                   "\"\ncert_file = \"" + files.certificate + "\"\nkey_file = \"" + files.key +
-                   "\"\n}\n";
+                   tls_block(files, "rpc = true\nrpc_upgrade_mode = true\n");
         authority.write("secrets.hcl", settings);
         cluster.emplace(AclCluster::Options{
             .flags = {"-log-level=TRACE", "-config=" + authority.path("secrets.hcl")}});
@@ -357,15 +349,13 @@ protected:
     void search_events() {
         put("/v1/jobs", R"({"Job":{"ID":"the-last-event","TaskGroups":[{"Name":"g","Count":0,
             "Tasks":[{"Name":"t","Driver":"raw_exec","Config":{"command":"true"}}]}]}})");
-        io::HttpClientOptions options;
-        options.address = cluster->node().url();
-        options.headers.emplace_back("X-Nomad-Token", cluster->management.secret);
         std::string events;
-        (void)io::HttpClient::create(options).value()->stream(
-            "GET", "/v1/event/stream?index=1&namespace=*", "", [&](std::string_view chunk) {
-                events += chunk;
-                return events.find("the-last-event") == std::string::npos;
-            });
+        const auto client = cluster->node().connect(cluster->management.secret);
+        (void)client->stream("GET", "/v1/event/stream?index=1&namespace=*", "",
+                             [&](std::string_view chunk) {
+                                 events += chunk;
+                                 return events.find("the-last-event") == std::string::npos;
+                             });
         for (const char* topic : {"ACLToken", "ACLAuthMethod", "Node", "Allocation"})
             EXPECT_NE(events.find(R"("Topic":")" + std::string{topic} + '"'), std::string::npos);
         EXPECT_EQ(marks_in(events), Names{});
@@ -502,12 +492,7 @@ protected:
             cluster->server().ask_to_reload();
             ++reloads;
             EXPECT_TRUE(eventually([&] {
-                const std::string log = cluster->server().logged();
-                std::size_t count = 0;
-                for (auto at = log.find("would not start"); at != std::string::npos;
-                     at = log.find("would not start", at + 1))
-                    ++count;
-                return count == reloads;
+                return occurrences(cluster->server().logged(), "would not start") == reloads;
             })) << mistake;
         }
     }

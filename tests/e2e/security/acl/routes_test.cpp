@@ -396,9 +396,7 @@ TEST(Routes, a_search_of_everything_leaves_out_what_the_caller_may_not_see) {
 
 TEST(Routes, a_token_is_read_from_either_header_and_only_from_a_bearer) {
     AclCluster& cluster = AclCluster::shared();
-    io::HttpClientOptions options;
-    options.address = cluster.server().url();
-    const auto http = std::move(io::HttpClient::create(options).value());
+    const auto http = cluster.server().connect();
     const auto status_with = [&](const io::HttpFields& headers) {
         return http->request("GET", "/v1/jobs", "", headers).value().status;
     };

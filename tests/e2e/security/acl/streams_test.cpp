@@ -25,10 +25,6 @@ namespace {
 
 constexpr const char* both_exec_rights = R"("alloc-exec", "alloc-node-exec")";
 
-bool holds(const std::string& whole, const std::string& part) {
-    return whole.find(part) != std::string::npos;
-}
-
 // Collects the data received on a stream or WebSocket.
 class Received {
 public:
@@ -143,9 +139,9 @@ void expect_guarded_streams(AclCluster& cluster, const Uuid& node, const Uuid& a
     FileRequest log{.allocation = allocation, .task = "main", .stream = "stdout"};
     for (const auto& [token, refusal] : bad_tokens(cluster, allocation)) {
         for (const std::string& opening : every_opening(node, allocation, token))
-            EXPECT_PRED2(holds, outcome(opening), refusal);
+            EXPECT_PRED2(mentions, outcome(opening), refusal);
     }
-    EXPECT_PRED2(holds,
+    EXPECT_PRED2(mentions,
                  outcome(opening_for_migration(node, allocation, {"", node.raw(), "a guess"})),
                  "Permission denied");
     const ExecRequest command{allocation,
@@ -153,18 +149,18 @@ void expect_guarded_streams(AclCluster& cluster, const Uuid& node, const Uuid& a
                               {"/bin/true"},
                               false,
                               cluster.token_with_capabilities(R"("alloc-exec")").secret};
-    EXPECT_PRED2(holds, outcome(opening_for(node, command)), "alloc-node-exec");
+    EXPECT_PRED2(mentions, outcome(opening_for(node, command)), "alloc-node-exec");
 
     const Token reader = cluster.token_with_capabilities(R"("read-logs")");
     log.token = reader.secret;
     log.task = "../main";
-    EXPECT_PRED2(holds, outcome(opening_for(node, log)), "no such task");
+    EXPECT_PRED2(mentions, outcome(opening_for(node, log)), "no such task");
     log.task = "main";
     log.follow = true;
     const RawStream following{cluster, opening_for(node, log)};
-    ASSERT_TRUE(eventually([&] { return holds(following.received->so_far(), "hello"); }));
+    ASSERT_TRUE(eventually([&] { return mentions(following.received->so_far(), "hello"); }));
     cluster.revoke(reader);
-    EXPECT_PRED2(holds, following.received->at_the_end(), "ACL token not found");
+    EXPECT_PRED2(mentions, following.received->at_the_end(), "ACL token not found");
 }
 
 TEST(Streams, a_server_forwards_only_authorized_streams) {
@@ -249,7 +245,7 @@ TEST(Streams, a_command_without_isolation_needs_both_rights_in_header_or_first_m
                 Session direct{*agent, token, target};
                 if (token == allowed.secret) {
                     ASSERT_TRUE(direct.socket) << direct.answer.refusal.body;
-                    EXPECT_PRED2(holds, direct.received.at_the_end(), outcome);
+                    EXPECT_PRED2(mentions, direct.received.at_the_end(), outcome);
                 } else {
                     EXPECT_EQ(direct.answer.refusal.status, 403U);
                     EXPECT_EQ(direct.answer.refusal.body, outcome);
@@ -258,7 +254,7 @@ TEST(Streams, a_command_without_isolation_needs_both_rights_in_header_or_first_m
                 ASSERT_TRUE(browser.socket);
                 EXPECT_TRUE(
                     browser.socket->write(R"({"version":1,"auth_token":")" + token + "\"}"));
-                EXPECT_PRED2(holds, browser.received.at_the_end(), outcome);
+                EXPECT_PRED2(mentions, browser.received.at_the_end(), outcome);
             }
         }
     }
@@ -273,23 +269,20 @@ TEST(Streams, a_session_and_a_following_log_end_when_their_token_is_revoked) {
         ASSERT_TRUE(session.socket) << session.answer.refusal.body;
         std::atomic<bool> follows{false};
         auto log = std::async(std::launch::async, [&] {
-            io::HttpClientOptions options;
-            options.address = agent->url();
-            options.silence_timeout = patience;
-            return io::HttpClient::create(options).value()->stream(
-                "GET",
-                "/v1/client/fs/logs/" + cluster.allocation + "?task=main&type=stdout&follow=true",
-                "", [&](std::string_view) { return follows = true; },
-                {{"X-Nomad-Token", token.secret}});
+            return agent->connect(token.secret)
+                ->stream("GET",
+                         "/v1/client/fs/logs/" + cluster.allocation +
+                             "?task=main&type=stdout&follow=true",
+                         "", [&](std::string_view) { return follows = true; });
         });
         EXPECT_TRUE(eventually([&] { return follows.load(); }));
         // Revoking another token wakes the ACL watches, but must not close these streams.
         cluster.revoke(cluster.token_with_capabilities(both_exec_rights));
         const std::string typed = base64_encoded("still here\n");
         EXPECT_TRUE(session.socket->write(R"({"stdin":{"data":")" + typed + "\"}}"));
-        EXPECT_TRUE(eventually([&] { return holds(session.received.so_far(), typed); }));
+        EXPECT_TRUE(eventually([&] { return mentions(session.received.so_far(), typed); }));
         cluster.revoke(token);
-        EXPECT_PRED2(holds, session.received.at_the_end(), "ACL token not found");
+        EXPECT_PRED2(mentions, session.received.at_the_end(), "ACL token not found");
         const auto ended = log.get();
         ASSERT_FALSE(ended) << "a log that was cut off must not look whole";
         EXPECT_NE(ended.error().code, Errc::timed_out);
@@ -307,7 +300,7 @@ TEST(Streams, a_node_without_access_control_follows_servers_that_have_it) {
     EXPECT_EQ(send(node, cluster.management.secret, "GET", "/v1/client/fs/ls/" + id).status, 200U);
     const Session session{node, reader.secret, exec_target(id, R"(["/bin/true"])")};
     EXPECT_EQ(session.answer.refusal.status, 403U);
-    EXPECT_PRED2(holds, node.logged(), "Set acl.enabled = true here");
+    EXPECT_PRED2(mentions, node.logged(), "Set acl.enabled = true here");
 }
 
 // Checks that the migration token sent to the source node authorizes only this migration.
@@ -321,7 +314,7 @@ void expect_scoped_migration_token(AclCluster& cluster, const Machine& holder,
         .node_id = id_in(replacement, "NodeID").raw(),
         .node_secret = content_of(holder.directory() / "data/client/secret-id").substr(0, 36)};
     const std::string opening = opening_for_migration(id_in(first, "NodeID"), earlier, own);
-    EXPECT_FALSE(holds(opening, own.node_secret));
+    EXPECT_FALSE(mentions(opening, own.node_secret));
     const std::string proof = read_opening(opening).value().credential.data_proof;
     const auto verdict = [&](const std::string& node, const Uuid& allocation,
                              const std::string& shown) {
@@ -390,12 +383,12 @@ TEST(Streams, nodes_drain_themselves_and_fetch_data_without_showing_their_secret
             .status,
         200U);
     const Json replacement = cluster.running_allocation("store", id);
-    EXPECT_PRED2(holds, starts_in(text(replacement, {"ID"})), id + "\n");
+    EXPECT_PRED2(mentions, starts_in(text(replacement, {"ID"})), id + "\n");
 
     Machine& holder = cluster.node(text(replacement, {"NodeName"}) == "node-1" ? 0 : 1);
     expect_scoped_migration_token(cluster, holder, replacement, first);
     EXPECT_EQ(holder.stop(), 0);
-    EXPECT_PRED2(holds, holder.logged(), "the drain has ended");
+    EXPECT_PRED2(mentions, holder.logged(), "the drain has ended");
 }
 
 }  // namespace

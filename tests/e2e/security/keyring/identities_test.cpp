@@ -4,29 +4,19 @@
 
 #include "agent/crypto/jwt.hpp"
 #include "agent/server/keyring/identity_endpoint.hpp"
+#include "tests/e2e/harness/job_file.hpp"
 #include "tests/e2e/harness/test_agent.hpp"
 
 namespace drover::agent::cluster {
 namespace {
 
-constexpr const char* with_acl = "acl {\n enabled = true\n}\n";
-constexpr const char* with_client =
-    "client {\n enabled = true\n}\nplugin \"raw_exec\" {\n config {\n enabled = true\n }\n}\n";
+const std::string with_client = client_block() + raw_exec_block;
 
-constexpr const char* job_with_identities = R"(
-job "web" {
-  group "g" {
-    task "t" {
-      driver = "raw_exec"
-      config {
-        command = "/bin/sh"
-        args = ["-c", <<-SCRIPT
-          trap 'touch local/told' HUP
-          printf %s $NOMAD_TOKEN > local/env
-          while :; do sleep 0.1; done
-        SCRIPT
-        ]
-      }
+const JobFile job_with_identities{.id = "web",
+                                  .script =
+                                      "trap 'touch local/told' HUP; printf %s $NOMAD_TOKEN > "
+                                      "local/env; while :; do sleep 0.1; done",
+                                  .in_task = R"(
       identity {
         env  = true
         file = true
@@ -38,27 +28,22 @@ job "web" {
         ttl           = "2s"
         change_mode   = "signal"
         change_signal = "sighup"
-      }
-    }
-  }
-})";
+      })"};
 
 // Runs the job, waits until the task has written NOMAD_TOKEN to local/env, and returns the task
 // directory.
 std::filesystem::path run_identified_task(const TestAgent& agent) {
-    agent.cli({"job", "run", "-detach", agent.folder.write("web.hcl", job_with_identities)});
+    agent.run_job(job_with_identities.hcl());
     std::filesystem::path task;
     EXPECT_TRUE(eventually([&] {
-        const Json all = agent.json("GET", "/v1/job/web/allocations");
-        if (items(all).empty()) return false;
-        task = agent.data() / "alloc" / text(items(all)[0], {"ID"}) / "t";
+        task = agent.data() / "alloc" / text(agent.first_allocation("web"), {"ID"}) / "t";
         return !content_of(task / "local/env").empty();
     }));
     return task;
 }
 
 TEST(WorkloadIdentity, ReadsItsOwnVariablesAndIsRenewedAlsoAfterARestart) {
-    TestAgent agent{server_block() + with_acl + with_client};
+    TestAgent agent{server_block() + acl_block + with_client};
     ASSERT_TRUE(agent.await_leader());
     agent.bootstrap();
     for (const std::string job : {"web", "web2"})
@@ -117,13 +102,11 @@ TEST(WorkloadIdentity, IsVerifiedByThePublishedKeysWithoutAccessControl) {
 }
 
 TEST(NodeIdentity, AuthenticatesItsNodeFollowsThePoolsTtlAndIsReadThroughAServer) {
-    TestAgent server{server_block() + with_acl};
+    TestAgent server{server_block() + acl_block};
     ASSERT_TRUE(server.await_leader());
     server.bootstrap();
     server.json("PUT", "/v1/node/pools", R"({"Name":"brief","NodeIdentityTTL":"3s"})");
-    TestAgent node{"client {\n enabled = true\n node_pool = \"brief\"\n servers = [\"" +
-                       server.rpc() + "\"]\n}\n" + with_acl,
-                   "node"};
+    TestAgent node{client_block({server.rpc()}, "node_pool = \"brief\"") + acl_block, "node"};
     ASSERT_TRUE(eventually([&] { return items(server.json("GET", "/v1/nodes")).size() == 1; }));
     const std::string id = text(items(server.json("GET", "/v1/nodes")).at(0), {"ID"});
     const std::string target = "/v1/client/identity?node_id=" + id;
@@ -231,10 +214,9 @@ TEST(TaskSecrets, UseTmpfsUnlessAlreadyOnDiskAndAreRemovedWithTheirAllocation) {
         GTEST_SKIP() << "it needs the right to mount";
     ::umount2(probe.path().c_str(), MNT_DETACH);
     ASSERT_TRUE(agent.await_leader());
-    agent.cli({"job", "run", "-detach", agent.folder.write("keep.hcl", job_with_secrets)});
-    const auto allocations = [&] { return agent.json("GET", "/v1/job/keep/allocations"); };
-    ASSERT_TRUE(eventually([&] { return !items(allocations()).empty(); }));
-    const std::string id = text(items(allocations()).at(0), {"ID"});
+    agent.run_job(job_with_secrets);
+    ASSERT_TRUE(eventually([&] { return !agent.allocations("keep").empty(); }));
+    const std::string id = text(agent.first_allocation("keep"), {"ID"});
     const auto task = agent.data() / "alloc" / id / "t";
     const auto secrets = task / "secrets";
     const auto sees = [&](const std::string& expected) {
@@ -313,7 +295,7 @@ TEST(WorkloadIdentity, IsRefusedToAWrongSecretAndToAnotherNode) {
 
 TEST(Introduction, LetsOnlyTheNamedNodeRegisterAndGrantsNothingElse) {
     TestAgent server{server_block("client_introduction {\n enforcement = \"strict\"\n}") +
-                     with_acl};
+                     acl_block};
     ASSERT_TRUE(server.await_leader());
     server.bootstrap();
     const auto introduce = [&](const std::string& name) {
@@ -323,18 +305,16 @@ TEST(Introduction, LetsOnlyTheNamedNodeRegisterAndGrantsNothingElse) {
     const std::string foreign = other.substr(0, other.size() - 1);
     EXPECT_EQ(server.send("GET", "/v1/nodes", "", foreign).status, 403U);
 
-    TestAgent node{
-        "client {\n enabled = true\n servers = [\"" + server.rpc() + "\"]\n}\n" + with_acl, "new"};
+    TestAgent node{client_block({server.rpc()}) + acl_block, "new"};
     const auto restart_with = [&](const std::string& token) {
         node.kill();
         std::filesystem::remove(node.log());
         std::ofstream{node.data() / "client/intro_token.jwt"} << token;
         node.start();
     };
-    const auto is_refused = [&] { return mentions(node.logged(), "introduction token"); };
-    ASSERT_TRUE(eventually(is_refused));
+    ASSERT_TRUE(node.await_log("introduction token"));
     restart_with(other);
-    ASSERT_TRUE(eventually(is_refused));
+    ASSERT_TRUE(node.await_log("introduction token"));
     EXPECT_TRUE(items(server.json("GET", "/v1/nodes")).empty());
     restart_with(introduce("new"));
     EXPECT_TRUE(eventually([&] { return items(server.json("GET", "/v1/nodes")).size() == 1; }));

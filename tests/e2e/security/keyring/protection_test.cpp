@@ -1,7 +1,7 @@
 // Tests which secrets a real server's snapshots and Raft log expose: after key_file is added to a
 // cluster with existing keys, for auth method secrets, and after `snapshot redact`.
-#include <deque>
 
+#include "tests/e2e/harness/cluster.hpp"
 #include "tests/e2e/harness/test_agent.hpp"
 
 namespace drover::agent::cluster {
@@ -11,11 +11,10 @@ constexpr const char* keyring_list = "/v1/operator/keyring/keys";
 constexpr const char* keyring_rotate = "/v1/operator/keyring/rotate?algo=aes256-gcm-eddsa";
 constexpr const char* client_secret = "MARKED-client-secret-of-more-than-32-bytes";
 constexpr const char* stored_wrapping_key = R"("Key":")";
-constexpr const char* access_control = "acl {\n enabled = true\n}\n";
 
 // Restarts the agent. `change` takes the current configuration text and returns the new text.
 template <class Change>
-void restart_with(TestAgent& agent, Change change) {
+void restart_with(Machine& agent, Change change) {
     ASSERT_EQ(agent.stop(), 0);
     const auto file = agent.directory() / "agent.hcl";
     const std::string changed = change(content_of(file));
@@ -24,15 +23,15 @@ void restart_with(TestAgent& agent, Change change) {
     ASSERT_TRUE(agent.await_leader());
 }
 
-void restart_with_key_file(TestAgent& agent, char digit = 'A') {
-    const std::string file = agent.folder.write("root.key", std::string(42, digit) + "A=\n");
+void restart_with_key_file(Machine& agent, char digit = 'A') {
+    const std::string file = agent.write("root.key", std::string(42, digit) + "A=\n");
     restart_with(agent, [&](const std::string& settings) {
         if (mentions(settings, "key_file")) return settings;
         return settings + "keyring \"aead\" {\n key_file = \"" + file + "\"\n}\n";
     });
 }
 
-void upgrade_from_level_3(TestAgent& agent) {
+void upgrade_from_level_3(Machine& agent) {
     restart_with(agent, [](std::string settings) {
         return settings.replace(settings.find("level = 3"), 9, "level = 4");
     });
@@ -40,21 +39,21 @@ void upgrade_from_level_3(TestAgent& agent) {
         [&] { return agent.send("PUT", "/v1/operator/upgrade/finalize").status == 200; }));
 }
 
-std::string snapshot_of(const TestAgent& agent) {
+std::string snapshot_of(const Machine& agent) {
     const auto response = agent.send("GET", "/v1/operator/snapshot");
     EXPECT_EQ(response.status, 200U) << response.body;
     return response.body;
 }
 
-bool puts_password(const TestAgent& agent, const std::string& path) {
+bool puts_password(const Machine& agent, const std::string& path) {
     return agent.send("PUT", "/v1/var/" + path, R"({"Items":{"k":"password"}})").status == 200;
 }
 
-bool shows_password(const TestAgent& agent, const std::string& path) {
+bool shows_password(const Machine& agent, const std::string& path) {
     return mentions(agent.send("GET", "/v1/var/" + path).body, "password");
 }
 
-std::string key_in_state(const TestAgent& agent, const std::string& state) {
+std::string key_in_state(const Machine& agent, const std::string& state) {
     const Json keys = agent.json("GET", keyring_list);
     for (const Json& key : items(keys)) {
         if (text(key, {"State"}) == state) return text(key, {"KeyID"});
@@ -62,7 +61,7 @@ std::string key_in_state(const TestAgent& agent, const std::string& state) {
     return {};
 }
 
-void put_method(const TestAgent& agent, const std::string& name, const std::string& secret) {
+void put_method(const Machine& agent, const std::string& name, const std::string& secret) {
     agent.json("PUT", "/v1/acl/auth-method",
                R"({"Name":")" + name +
                    R"(","Type":"OIDC","TokenLocality":"local","MaxTokenTTL":"5m",
@@ -108,40 +107,36 @@ TEST(KeyFile, ReplacesTheKeysThatExistBeforeAnotherVariableIsSealed) {
 }
 
 TEST(KeyFile, IsNotUsedUntilEveryServerHasTheSameOne) {
-    const std::string three = "server {\n enabled = true\n bootstrap_expect = 3\n";
-    std::deque<TestAgent> servers;
-    servers.emplace_back(three + "}\n", "one");
-    const std::string joins =
-        three + " retry_join = [\"127.0.0.1:" + std::to_string(servers[0].http() + 2) + "\"]\n}\n";
-    servers.emplace_back(joins, "two");
-    servers.emplace_back(joins, "three");
-    for (const TestAgent& server : servers) ASSERT_TRUE(server.await_leader());
-    ASSERT_TRUE(eventually([&] { return puts_password(servers[0], "before"); }));
-    const std::string unprotected = key_in_state(servers[0], "active");
+    Cluster servers{OnLoopback{.servers = 3}};
+    servers.start();
+    for (const Machine* server : servers.machines()) ASSERT_TRUE(server->await_leader());
+    Machine& one = servers.server(0);
+    ASSERT_TRUE(eventually([&] { return puts_password(one, "before"); }));
+    const std::string unprotected = key_in_state(one, "active");
 
-    ASSERT_NO_FATAL_FAILURE(restart_with_key_file(servers[0]));
-    ASSERT_NO_FATAL_FAILURE(restart_with_key_file(servers[1], 'B'));
+    ASSERT_NO_FATAL_FAILURE(restart_with_key_file(one));
+    ASSERT_NO_FATAL_FAILURE(restart_with_key_file(servers.server(1), 'B'));
     EXPECT_TRUE(eventually([&] {
-        return mentions(servers[0].logged(), "three.global has no key_file") &&
-               mentions(servers[0].logged(), "two.global has another key");
+        return mentions(one.logged(), "server-3.global has no key_file") &&
+               mentions(one.logged(), "server-2.global has another key");
     }));
-    ASSERT_TRUE(eventually([&] { return puts_password(servers[0], "meanwhile"); }));
-    EXPECT_TRUE(shows_password(servers[2], "meanwhile"));
-    EXPECT_TRUE(mentions(servers[0].send("PUT", keyring_rotate).body, "the same file first"));
-    EXPECT_EQ(key_in_state(servers[0], "active"), unprotected);
+    ASSERT_TRUE(eventually([&] { return puts_password(one, "meanwhile"); }));
+    EXPECT_TRUE(shows_password(servers.server(2), "meanwhile"));
+    EXPECT_TRUE(mentions(one.send("PUT", keyring_rotate).body, "the same file first"));
+    EXPECT_EQ(key_in_state(one, "active"), unprotected);
 
-    ASSERT_NO_FATAL_FAILURE(restart_with_key_file(servers[1]));
-    ASSERT_NO_FATAL_FAILURE(restart_with_key_file(servers[2]));
+    ASSERT_NO_FATAL_FAILURE(restart_with_key_file(servers.server(1)));
+    ASSERT_NO_FATAL_FAILURE(restart_with_key_file(servers.server(2)));
     EXPECT_TRUE(eventually([&] {
-        const auto saved = servers[0].send("GET", "/v1/operator/snapshot");
+        const auto saved = one.send("GET", "/v1/operator/snapshot");
         return saved.status == 200 && !mentions(saved.body, stored_wrapping_key);
     }));
-    for (const TestAgent& server : servers)
-        EXPECT_TRUE(shows_password(server, "before") && shows_password(server, "meanwhile"));
+    for (const Machine* server : servers.machines())
+        EXPECT_TRUE(shows_password(*server, "before") && shows_password(*server, "meanwhile"));
 }
 
 TEST(AuthMethodSecrets, AreInNoFileAndFollowAFullRotationAlsoWithoutAccessControl) {
-    TestAgent agent{server_block() + access_control};
+    TestAgent agent{server_block() + acl_block};
     ASSERT_TRUE(agent.await_leader());
     agent.bootstrap();
     put_method(agent, "idp", client_secret);
@@ -152,7 +147,7 @@ TEST(AuthMethodSecrets, AreInNoFileAndFollowAFullRotationAlsoWithoutAccessContro
     EXPECT_TRUE(mentions(agent.send("DELETE", first).body, "auth method idp"));
 
     ASSERT_NO_FATAL_FAILURE(restart_with(
-        agent, [](std::string settings) { return settings.erase(settings.find(access_control)); }));
+        agent, [](std::string settings) { return settings.erase(settings.find(acl_block)); }));
     agent.json("PUT", std::string{keyring_rotate} + "&full");
     EXPECT_TRUE(eventually([&] { return key_in_state(agent, "rekeying").empty(); }));
     agent.json("DELETE", first);
@@ -162,7 +157,7 @@ TEST(AuthMethodSecrets, AreInNoFileAndFollowAFullRotationAlsoWithoutAccessContro
 }
 
 TEST(AuthMethodSecrets, StayUnencryptedUntilTheUpgradeIsFinalized) {
-    TestAgent agent{server_block("supported_feature_level = 3") + access_control};
+    TestAgent agent{server_block("supported_feature_level = 3") + acl_block};
     ASSERT_TRUE(agent.await_leader());
     agent.bootstrap();
     put_method(agent, "idp", client_secret);
@@ -179,8 +174,7 @@ TEST(AuthMethodSecrets, StayUnencryptedUntilTheUpgradeIsFinalized) {
 }
 
 TEST(SnapshotRedact, LeavesNoFieldThatIsMarkedAsSecret) {
-    TestAgent agent{server_block("supported_feature_level = 3") + access_control +
-                    "client {\n enabled = true\n}\n"};
+    TestAgent agent{server_block("supported_feature_level = 3") + acl_block + client_block()};
     ASSERT_TRUE(agent.await_leader());
     agent.bootstrap();
     ASSERT_TRUE(eventually([&] { return !items(agent.json("GET", "/v1/nodes")).empty(); }));

@@ -166,8 +166,7 @@ TEST(Keyring, RotatesAndCollectsByItselfAndKeepsWhatVariablesNeed) {
                      "root_key_gc_interval = \"1s\"")};
     ASSERT_TRUE(agent.await_leader());
     agent.json("PUT", "/v1/var/a", with_item("1"));
-    EXPECT_TRUE(eventually(
-        [&] { return mentions(agent.logged(), "was removed because it is no longer in use"); }));
+    EXPECT_TRUE(agent.await_log("was removed because it is no longer in use"));
     EXPECT_EQ(item_at(agent, "a"), "1");
 }
 
@@ -188,7 +187,7 @@ TEST(Keyring, NotesWhenAKeyThatIsOverdueBecomesActive) {
 
 TEST(Keyring, IsNotCreatedBelowItsFeatureLevelOrForAnAnonymousCaller) {
     const TestAgent old{server_block("supported_feature_level = 2")};
-    TestAgent closed{server_block() + "acl {\n enabled = true\n}\n"};
+    TestAgent closed{server_block() + acl_block};
     ASSERT_TRUE(old.await_leader() && closed.await_leader());
     EXPECT_TRUE(mentions(old.send("PUT", "/v1/var/a", with_item("1")).body, "upgrade finalize"));
     EXPECT_TRUE(mentions(old.send("GET", keys_path).body, "upgrade finalize"));

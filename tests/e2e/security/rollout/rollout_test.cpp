@@ -11,7 +11,6 @@ namespace drover::agent::closing {
 namespace {
 
 using cluster::eventually;
-using cluster::items;
 using cluster::Json;
 using cluster::text;
 
@@ -34,8 +33,7 @@ protected:
     // Returns the ID and task start time of each running allocation.
     std::set<std::string> running(const std::string& job = "web") {
         std::set<std::string> found;
-        const Json all = agents[0].get("/v1/job/" + job + "/allocations");
-        for (const Json& one : items(all)) {
+        for (const Json& one : agents[0].allocations(job)) {
             if (text(one, {"ClientStatus"}) == "running")
                 found.insert(text(one, {"ID"}) + " " +
                              text(one, {"TaskStates", "main", "StartedAt"}));
@@ -63,7 +61,7 @@ protected:
         ASSERT_TRUE(eventually([&] { return put(0, cluster::job(job, 2)); }));
         EXPECT_TRUE(eventually([&] { return running(job).size() == 2; }));
         EXPECT_EQ(running(), tasks);
-        EXPECT_EQ(items(agents[0].get("/v1/job/web/allocations")).size(), tasks.size());
+        EXPECT_EQ(agents[0].allocations("web").size(), tasks.size());
         for (std::size_t i = 1; i <= writes; ++i)
             EXPECT_EQ(agents[0].send("GET", "/v1/job/written-" + std::to_string(i)).status, 200U)
                 << i;

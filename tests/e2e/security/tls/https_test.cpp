@@ -1,9 +1,7 @@
 // Tests the HTTP API and the CLI over TLS, the `tls` commands, certificate reloads, and connection
 // limits.
-#include <arpa/inet.h>
-#include <sys/socket.h>
-#include <unistd.h>
 
+#include "tests/e2e/harness/raw_connection.hpp"
 #include "tests/e2e/security/tls/rig.hpp"
 
 namespace drover::agent::tls_setup {
@@ -15,42 +13,16 @@ std::string https_of(const Machine& machine) {
     return "https://127.0.0.1:" + std::to_string(machine.http());
 }
 
-// A connection from 127.0.0.2, an address that the per-client limits apply to.
-class CountedConnection {
-public:
-    explicit CountedConnection(int port)
-        : socket_{::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)} {
-        sockaddr_in where{};
-        where.sin_family = AF_INET;
-        where.sin_addr.s_addr = htonl(INADDR_LOOPBACK + 1);
-        EXPECT_EQ(::bind(socket_, reinterpret_cast<const sockaddr*>(&where), sizeof where), 0);
-        where.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-        where.sin_port = htons(static_cast<std::uint16_t>(port));
-        EXPECT_EQ(::connect(socket_, reinterpret_cast<const sockaddr*>(&where), sizeof where), 0);
-        const timeval timeout{30, 0};
-        ::setsockopt(socket_, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout);
-    }
-    ~CountedConnection() { ::close(socket_); }
-    CountedConnection(const CountedConnection&) = delete;
-    CountedConnection& operator=(const CountedConnection&) = delete;
+using cluster::RawConnection;
 
-    // Returns the first bytes received, "closed" at end of file, or "silence" on a timeout or
-    // error.
-    [[nodiscard]] std::string read() const {
-        std::string bytes(4096, '\0');
-        const ssize_t size = ::recv(socket_, bytes.data(), bytes.size(), 0);
-        if (size <= 0) return size == 0 ? "closed" : "silence";
-        return bytes.substr(0, static_cast<std::size_t>(size));
-    }
-    [[nodiscard]] std::string get() const {
-        const std::string request = "GET /v1/agent/members HTTP/1.1\r\nHost: here\r\n\r\n";
-        (void)::send(socket_, request.data(), request.size(), MSG_NOSIGNAL);
-        return read();
-    }
+// The per-client limits apply to connections from 127.0.0.2.
+RawConnection counted_connection(int port, std::string_view request = {}) {
+    return RawConnection{port, request, {.from = INADDR_LOOPBACK + 1}};
+}
 
-private:
-    int socket_;
-};
+RawConnection counted_request(const Machine& agent) {
+    return counted_connection(agent.http(), "GET /v1/agent/members HTTP/1.1\r\nHost: here\r\n\r\n");
+}
 
 TEST(Https, the_command_line_makes_certificates_and_names_the_remedy_for_each_refusal) {
     Rig rig;
@@ -166,18 +138,19 @@ TEST(ConnectionLimits, connections_beyond_the_per_address_limit_are_rejected) {
         "limits {\nhttp_max_conns_per_client = 2\nrpc_max_conns_per_client = "
         "1\nrpc_handshake_timeout = \"0\"\n}\n");
     ASSERT_TRUE(server.boot());
-    std::deque<CountedConnection> held;
-    for (int i = 0; i < 2; ++i) EXPECT_TRUE(says(held.emplace_back(server.http()).get(), "200 OK"));
-    const std::string refusal = CountedConnection{server.http()}.read();
+    std::deque<RawConnection> held;
+    for (int i = 0; i < 2; ++i)
+        EXPECT_TRUE(says(held.emplace_back(counted_request(server)).read(), "200 OK"));
+    const std::string refusal = counted_connection(server.http()).read();
     EXPECT_TRUE(says(refusal, "HTTP/1.1 429"));
     EXPECT_TRUE(says(refusal, "Your IP is issuing too many concurrent connections"));
     EXPECT_TRUE(server.api().get("/v1/agent/members")) << "another address has its own";
     held.pop_front();
-    EXPECT_TRUE(eventually(
-        [&]() -> bool { return says(CountedConnection{server.http()}.get(), "200 OK"); }));
+    EXPECT_TRUE(
+        eventually([&]() -> bool { return says(counted_request(server).read(), "200 OK"); }));
 
-    held.emplace_back(server.http() + 1);
-    EXPECT_EQ(CountedConnection{server.http() + 1}.read(), "closed");
+    held.push_back(counted_connection(server.http() + 1));
+    EXPECT_TRUE(counted_connection(server.http() + 1).ends_without_a_response());
     EXPECT_TRUE(server.await_log("limits.rpc_max_conns_per_client"));
 }
 
@@ -185,11 +158,11 @@ TEST(ConnectionLimits, apply_by_default) {
     Rig rig;
     Machine& server = rig.add_server("");
     ASSERT_TRUE(server.boot());
-    std::deque<CountedConnection> held;
+    std::deque<RawConnection> held;
     for (int i = 0; i < 100; ++i)
-        ASSERT_TRUE(says(held.emplace_back(server.http()).get(), "200 OK"));
-    EXPECT_TRUE(says(CountedConnection{server.http()}.read(), "HTTP/1.1 429"));
-    for (int i = 0; i < 101; ++i) held.emplace_back(server.http() + 1);
+        ASSERT_TRUE(says(held.emplace_back(counted_request(server)).read(), "200 OK"));
+    EXPECT_TRUE(says(counted_connection(server.http()).read(), "HTTP/1.1 429"));
+    for (int i = 0; i < 101; ++i) held.push_back(counted_connection(server.http() + 1));
     EXPECT_TRUE(server.await_log("limits.rpc_max_conns_per_client"));
 }
 
@@ -200,7 +173,7 @@ TEST(ConnectionLimits, a_handshake_timeout_closes_the_connection) {
         "limits {\nhttps_handshake_timeout = \"50ms\"\nrpc_handshake_timeout = \"50ms\"\n}\n");
     ASSERT_TRUE(server.boot());
     for (int port = server.http(); port < server.http() + 3; ++port)
-        EXPECT_EQ(CountedConnection{port}.read(), "closed") << port - server.http();
+        EXPECT_TRUE(counted_connection(port).ends_without_a_response()) << port - server.http();
 }
 
 }  // namespace

@@ -5,6 +5,14 @@
 namespace drover::agent::tls_setup {
 namespace {
 
+std::string node_id_of(const Machine& node) {
+    return cluster::content_of(node.data() / "client/client-id").substr(0, 36);
+}
+
+bool reaches(const Machine& from, const Machine& node) {
+    return from.send("GET", "/v1/client/stats?node_id=" + node_id_of(node)).status == 200;
+}
+
 class TlsRoles : public testing::Test {
 protected:
     void SetUp() override { ASSERT_TRUE(server.boot()); }
@@ -81,30 +89,15 @@ TEST(TlsDialling, a_node_rejects_a_server_that_has_a_client_certificate) {
 // A misrouted request would give the caller's ACL token to the wrong node.
 TEST(TlsNodes, a_node_gets_no_request_that_is_meant_for_another) {
     Rig rig;
-    const std::string acl = "acl {\nenabled = true\n}\n";
+    const std::string acl = cluster::acl_block;
     const io::CredentialFiles of_node = rig.authority.issue(node_name);
     Machine& server = rig.add_server(acl + tls_block(rig.authority.issue(server_name), strict_rpc));
     Machine& node = rig.add_node(acl + tls_block(of_node, strict_rpc), server.rpc());
     ASSERT_TRUE(server.boot());
-    io::HttpClientOptions options;
-    options.address = server.url();
-    const auto http = std::move(*io::HttpClient::create(options));
-    std::string token;
-    ASSERT_TRUE(eventually([&] {
-        const auto made =
-            schema::parse_json(http->request("POST", "/v1/acl/bootstrap").value().body);
-        return made && !(token = cluster::text(*made, {"SecretID"})).empty();
-    }));
+    ASSERT_TRUE(eventually([&] { return server.try_bootstrap(); }));
     ASSERT_TRUE(node.boot());
-    const std::string id =
-        cluster::content_of(node.directory() / "data/client/client-id").substr(0, 36);
-    const auto reaches_node = [&] {
-        return http->request("GET", "/v1/client/stats?node_id=" + id, {},
-                             {{"X-Nomad-Token", token}})
-                   .value()
-                   .status == 200;
-    };
-    ASSERT_TRUE(eventually(reaches_node));
+    const std::string id = node_id_of(node);
+    ASSERT_TRUE(eventually([&] { return reaches(server, node); }));
 
     TestPeer posing{of_node, "", [&](io::TransportOptions& own) {
                         own.self.node = id;
@@ -112,9 +105,9 @@ TEST(TlsNodes, a_node_gets_no_request_that_is_meant_for_another) {
                     }};
     ASSERT_EQ(posing.ask(server.rpc()), "answered");
     EXPECT_TRUE(server.await_log("claims to be node " + id + " without its secret"));
-    EXPECT_TRUE(reaches_node());
+    EXPECT_TRUE(reaches(server, node));
     ASSERT_EQ(node.stop(), 0);
-    EXPECT_FALSE(reaches_node());
+    EXPECT_FALSE(reaches(server, node));
     EXPECT_TRUE(posing.openings.values().empty());
 }
 
@@ -126,30 +119,12 @@ TEST(TlsNodes, a_node_that_is_a_server_too_is_reached_through_every_other_server
     Machine& one = rig.add_server(both, 2);
     Machine& two = rig.add_server(both, 2);
     ASSERT_TRUE(one.boot() && two.boot());
-    const auto send = [](const Machine& to, const char* method, const std::string& target,
-                         const std::string& token) {
-        io::HttpClientOptions options;
-        options.address = to.url();
-        return io::HttpClient::create(options)
-            .value()
-            ->request(method, target, {}, {{"X-Nomad-Token", token}})
-            .value();
-    };
-    std::string token;
-    ASSERT_TRUE(eventually([&] {
-        const auto made = schema::parse_json(send(one, "POST", "/v1/acl/bootstrap", "").body);
-        return made && !(token = cluster::text(*made, {"SecretID"})).empty();
-    }));
-    const auto reaches = [&](const Machine& from, const Machine& to) {
-        const std::string id =
-            cluster::content_of(to.directory() / "data/client/client-id").substr(0, 36);
-        return eventually([&] {
-            return send(from, "GET", "/v1/client/stats?node_id=" + id, token).status == 200;
-        });
-    };
-    EXPECT_TRUE(reaches(one, two) && reaches(two, one));
+    ASSERT_TRUE(eventually([&] { return one.try_bootstrap(); }));
+    two.token = one.token;
+    const auto reach_each_other = [&] { return reaches(one, two) && reaches(two, one); };
+    EXPECT_TRUE(eventually(reach_each_other));
     ASSERT_TRUE(two.boot());
-    EXPECT_TRUE(reaches(one, two) && reaches(two, one));
+    EXPECT_TRUE(eventually(reach_each_other));
 }
 
 TEST(TlsDialling, an_agent_does_not_start_with_the_certificate_of_another_role_or_region) {

@@ -15,11 +15,8 @@ protected:
             ASSERT_TRUE(eventually([&] {
                 return server->api().register_job(job).fate == cluster::Written::Fate::done;
             })) << server->name();
-            ASSERT_TRUE(eventually([&] {
-                return server->api()
-                    .get("/v1/client/allocation/" + allocation + "/stats")
-                    .has_value();
-            })) << server->name();
+            const std::string stats = "/v1/client/allocation/" + allocation + "/stats";
+            ASSERT_TRUE(eventually([&] { return server->api().get(stats); })) << server->name();
         }
     }
     void restart(const std::vector<Machine*>& machines, const std::string& protection) {
@@ -33,9 +30,9 @@ protected:
     // Returns the allocation ID and task start time, or an empty string unless exactly one
     // allocation exists and is running.
     std::string running() {
-        const auto all = servers.front()->api().get("/v1/job/steady/allocations");
-        if (!all || cluster::items(*all).size() != 1) return {};
-        const cluster::Json& one = cluster::items(*all).front();
+        const auto all = servers.front()->allocations("steady");
+        if (all.size() != 1) return {};
+        const cluster::Json& one = all.front();
         if (cluster::text(one, {"ClientStatus"}) != "running") return {};
         allocation = cluster::text(one, {"ID"});
         return allocation + " " + cluster::text(one, {"TaskStates", "main", "StartedAt"});

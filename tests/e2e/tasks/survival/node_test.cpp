@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <fstream>
 
+#include "tests/e2e/harness/job_file.hpp"
 #include "tests/e2e/harness/small_disk.hpp"
 #include "tests/e2e/harness/test_agent.hpp"
 
@@ -63,26 +64,14 @@ protected:
     }
     void submit(const std::string& id, const std::string& more = "",
                 const std::string& task = "t") {
-        const fs::path file = root / (id + ".hcl");
-        std::ofstream{file} << "job \"" << id << "\" {\n group \"g\" {\n"
-                            << "reschedule {\n attempts = 0\n unlimited = false\n}\n"
-                            << "ephemeral_disk {\n size = 10\n}\n task \"" << task << "\" {\n"
-                            << R"(driver = "raw_exec"
-            logs {
-              max_files = 1
-              max_file_size = 1
-            }
-            config {
-              command = "/bin/sh"
-              args = ["-c",
-      "echo $$ >> $NOMAD_ALLOC_DIR/data/$NOMAD_JOB_ID; while echo out; do sleep 1; done"]
-            }
-            resources {
-              cpu = 20
-              memory = 32
-            }
-            )" << more << "}\n}\n}\n";
-        ASSERT_TRUE(succeeds({"job", "run", "-detach", file}));
+        const JobFile file{
+            .id = id,
+            .script =
+                "echo $$ >> $NOMAD_ALLOC_DIR/data/$NOMAD_JOB_ID; while echo out; do sleep 1; done",
+            .in_group = no_rescheduling + small_disk,
+            .in_task = small_logs + resources_block(20, 32) + more,
+            .task = task};
+        ASSERT_TRUE(succeeds({"job", "run", "-detach", folder.write("job.hcl", file.hcl())}));
     }
     // Returns the PID of each start of the job's task, one per line, or an empty string if the file
     // does not exist.
@@ -257,7 +246,7 @@ TEST_F(Survival, an_allocation_that_crashes_its_agent_twice_fails_alone) {
         start_node();
     }
     ASSERT_TRUE(prints(*server, {"job", "allocs", "bad"}, "failed"));
-    const Json failed = items(*server->api().get("/v1/job/bad/allocations")).at(0);
+    const Json failed = server->first_allocation("bad");
     EXPECT_TRUE(node->await_log("allocation " + text(failed, {"ID"}) + " (bad.g[0]) has failed"));
     const Json event = items(at(failed, {"TaskStates", "poison", "Events"})).back();
     EXPECT_TRUE(mentions(text(event, {"DisplayMessage"}), "crashed twice"));
@@ -272,15 +261,13 @@ TEST(Region, a_server_rejects_the_data_of_another_region) {
         LoneServer machine{settings};
         machine.register_jobs(12);
         ASSERT_EQ(machine.stop(), 0);
-        const fs::path file = machine.directory() / "agent.hcl";
-        const std::string before = content_of(file);
-        std::ofstream{file} << before << "region = \"west\"\n";
+        machine.amend("region = \"west\"");
         machine.start();
         EXPECT_EQ(machine.wait_for_end(), 1);
         EXPECT_TRUE(
             mentions(machine.logged(),
                      R"(region is "west", but this server's data belongs to region "global")"));
-        std::ofstream{file} << before;
+        machine.amend("");
         machine.start();
         EXPECT_TRUE(eventually([&] { return machine.api().get("/v1/job/job-12").has_value(); }));
     }
