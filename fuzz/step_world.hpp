@@ -9,25 +9,13 @@
 #include "engine/base/ensure.hpp"
 #include "engine/host/host.pb.h"
 #include "tests/engine/host/group.hpp"
+#include "tests/engine/host/requests.hpp"
 
 namespace drover::fuzz {
 
 inline schema::Request registration(const std::string& id, int count) {
-    schema::Request request;
-    schema::Job& job = *request.mutable_register_job()->mutable_job();
-    job.set_id(id);
-    job.set_name(id);
-    job.set_type("service");
-    job.add_datacenters("dc1");
-    job.mutable_update()->set_max_parallel(1);
-    schema::TaskGroup& group = *job.add_task_groups();
-    group.set_name("web");
-    group.set_count(count);
-    schema::Task& task = *group.add_tasks();
-    task.set_name("server");
-    task.set_driver("mock");
-    task.mutable_resources()->set_cpu(100);
-    task.mutable_resources()->set_memory_mb(64);
+    schema::Request request = host::registration(id, count);
+    request.mutable_register_job()->mutable_job()->mutable_update()->set_max_parallel(1);
     return request;
 }
 

@@ -1,5 +1,6 @@
 variable "image_tag" {
   type        = string
+  description = "What to run"
   default     = "v1"
 }
 
@@ -138,6 +139,7 @@ job "web" {
       identity {
         name = "db"
         aud  = ["db.example.com"]
+        file = true
         ttl  = "1h"
       }
       logs {

@@ -4,6 +4,7 @@
 #include "engine/base/duration.hpp"
 #include "engine/hcl/function.hpp"
 #include "engine/hcl/functions/text.hpp"
+#include "tests/engine/hcl/evaluated.hpp"
 
 namespace drover::hcl {
 namespace {
@@ -19,21 +20,7 @@ EvaluationInputs inputs() {
     return given;
 }
 
-std::string called(std::string_view text, const EvaluationInputs& given) {
-    const auto file = parse_expression(text, "test");
-    if (!file) return "syntax: " + to_text(file.error());
-    const auto value = evaluate(*file, {}, given);
-    return value ? to_json(*value) : "error: " + value.error().front().summary;
-}
-
-struct Row {
-    const char* text;
-    const char* json;
-};
-
-void expect_all(std::initializer_list<Row> rows) {
-    for (const Row& row : rows) EXPECT_EQ(called(row.text, inputs()), row.json) << row.text;
-}
+void expect_all(std::initializer_list<ValueRow> rows) { expect_values(rows, inputs()); }
 
 TEST(Functions, collections) {
     expect_all({
@@ -214,21 +201,21 @@ TEST(Functions, what_the_host_has_yet_to_read_is_named_and_try_does_not_hide_it)
 TEST(Functions, files_can_be_disabled) {
     EvaluationInputs given = inputs();
     given.files_disabled = "filesystem function disabled";
-    EXPECT_EQ(called(R"(file("a.txt"))", given), "error: file: filesystem function disabled");
+    EXPECT_EQ(evaluated_json(R"(file("a.txt"))", given), "error: file: filesystem function disabled");
 }
 
 TEST(Functions, uuids_are_drawn_from_the_given_seed_only) {
     EvaluationInputs given = inputs();
-    EXPECT_EQ(called("uuidv4()", given),
+    EXPECT_EQ(evaluated_json("uuidv4()", given),
               "error: uuidv4: is not available here: no source of randomness was given");
     given.prng = Prng{7};
-    const std::string first = called("uuidv4()", given);
-    EXPECT_EQ(first, called("uuidv4()", given));
+    const std::string first = evaluated_json("uuidv4()", given);
+    EXPECT_EQ(first, evaluated_json("uuidv4()", given));
     EXPECT_EQ(first.size(), 38U);
     EXPECT_EQ(first[15], '4');
     given.prng = Prng{8};
-    EXPECT_NE(first, called("uuidv4()", given));
-    EXPECT_EQ(called("length(distinct([uuidv4(), uuidv4()]))", given), "2");
+    EXPECT_NE(first, evaluated_json("uuidv4()", given));
+    EXPECT_EQ(evaluated_json("length(distinct([uuidv4(), uuidv4()]))", given), "2");
 }
 
 TEST(Functions, durations_are_those_of_go) {

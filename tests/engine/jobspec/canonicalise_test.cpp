@@ -10,16 +10,6 @@ namespace {
 
 constexpr std::int64_t second = 1'000'000'000;
 
-schema::Job canonical(std::string_view text) {
-    VariableInputs variables;
-    if (text.find("image_tag") != std::string_view::npos) variables.flags = {{"image_tag", "v7"}};
-    auto parsed = parse_hcl(Source{"job.hcl", std::string{text}}, variables);
-    EXPECT_TRUE(parsed) << hcl::to_text(parsed.error());
-    schema::Job job = parsed ? parsed->job : schema::Job{};
-    canonicalise(job);
-    return job;
-}
-
 TEST(Canonicalise, a_service_gets_every_default) {
     const schema::Job job = canonical(samples::raw_exec_service);
     EXPECT_EQ(job.region(), "global");

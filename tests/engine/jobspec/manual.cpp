@@ -2,30 +2,22 @@
 
 #include <fstream>
 
+#include "engine/base/strings.hpp"
+
 namespace drover::jobspec::manual {
 namespace {
 
 std::vector<std::string> cells_of(std::string_view line) {
-    std::vector<std::string> cells;
-    for (auto begin = line.find('|'); begin != line.npos;) {
-        const auto end = line.find('|', begin + 1);
-        if (end == line.npos) break;
-        cells.emplace_back(line.substr(begin + 1, end - begin - 1));
-        begin = end;
-    }
-    return cells;
+    const auto parts = split<std::string>(line, '|');
+    return {parts.begin() + 1, parts.end() - 1};
 }
 
 }  // namespace
 
 std::vector<std::string> quoted_words(std::string_view text) {
     std::vector<std::string> words;
-    for (auto begin = text.find('`'); begin != text.npos; begin = text.find('`', begin)) {
-        const auto end = text.find('`', begin + 1);
-        if (end == text.npos) break;
-        words.emplace_back(text.substr(begin + 1, end - begin - 1));
-        begin = end + 1;
-    }
+    const auto parts = split(text, '`');
+    for (std::size_t i = 1; i + 1 < parts.size(); i += 2) words.emplace_back(parts[i]);
     return words;
 }
 

@@ -11,27 +11,17 @@ namespace {
 
 using Change = std::function<void(schema::Job&)>;
 
-schema::Job right(std::string_view text) {
-    VariableInputs variables;
-    if (text.find("image_tag") != std::string_view::npos) variables.flags = {{"image_tag", "v7"}};
-    auto parsed = parse_hcl(Source{"job.hcl", std::string{text}}, variables);
-    EXPECT_TRUE(parsed);
-    schema::Job job = parsed->job;
-    canonicalise(job);
-    return job;
-}
-
 TEST(Validate, the_samples_are_right) {
     for (const std::string_view text : {samples::raw_exec_service, samples::docker_web,
                                         samples::periodic_batch, samples::parameterized_batch}) {
-        const Validation validation = validate(right(text));
+        const Validation validation = validate(canonical(text));
         EXPECT_EQ(error_text(validation.errors), "") << text;
         EXPECT_EQ(warning_text(validation.warnings), "") << text;
     }
 }
 
 TEST(Validate, an_identity_that_would_not_reach_or_outlast_its_task_is_warned_of) {
-    schema::Job job = right(samples::docker_web);
+    schema::Job job = canonical(samples::docker_web);
     auto& identity = *job.mutable_task_groups(0)->mutable_tasks(0)->mutable_identities(0);
     identity.set_file(false);
     EXPECT_NE(warning_text(validate(job).warnings).find("set env or file"), std::string::npos);
@@ -42,7 +32,7 @@ TEST(Validate, an_identity_that_would_not_reach_or_outlast_its_task_is_warned_of
 }
 
 TEST(Validate, an_empty_dispatch_payload_hurts_only_where_jobs_are_dispatched) {
-    schema::Job job = right(samples::periodic_batch);
+    schema::Job job = canonical(samples::periodic_batch);
     job.mutable_task_groups(0)->mutable_tasks(0)->mutable_dispatch_payload();
     EXPECT_EQ(error_text(validate(job).errors), "");
     job.clear_periodic();
@@ -52,7 +42,7 @@ TEST(Validate, an_empty_dispatch_payload_hurts_only_where_jobs_are_dispatched) {
 }
 
 TEST(Validate, files_may_lie_in_the_folder_that_tasks_share) {
-    schema::Job job = right(samples::docker_web);
+    schema::Job job = canonical(samples::docker_web);
     schema::Task& task = *job.mutable_task_groups(0)->mutable_tasks(0);
     task.mutable_templates(0)->set_dest_path("../alloc/web.conf");
     schema::TaskArtifact& artifact = *task.add_artifacts();
@@ -63,7 +53,7 @@ TEST(Validate, files_may_lie_in_the_folder_that_tasks_share) {
 }
 
 TEST(Validate, a_gateway_needs_a_kind_but_no_task) {
-    schema::Job job = right(samples::raw_exec_service);
+    schema::Job job = canonical(samples::raw_exec_service);
     schema::TaskGroup& group = *job.mutable_task_groups(0);
     group.clear_tasks();
     schema::Service& service = *group.add_services();
@@ -98,7 +88,7 @@ struct Row {
 };
 
 void expect_only(std::string_view sample, const Row& row) {
-    schema::Job job = right(sample);
+    schema::Job job = canonical(sample);
     row.change(job);
     const Validation validation = validate(job);
     ASSERT_EQ(validation.errors.size(), 1U) << row.error << "\n" << error_text(validation.errors);
@@ -284,7 +274,7 @@ TEST(Validate, rules_of_devices) {
 }
 
 TEST(Validate, what_no_device_has_is_warned_about) {
-    schema::Job job = right(samples::raw_exec_service);
+    schema::Job job = canonical(samples::raw_exec_service);
     auto& constraint = *device(job, "acme/gpu/x/1", 2).add_constraints();
     constraint.set_l_target("${attr.kernel.name}");
     constraint.set_operand("=");
@@ -299,7 +289,7 @@ TEST(Validate, what_no_device_has_is_warned_about) {
 }
 
 TEST(Validate, a_memory_node_without_cores_is_warned_about) {
-    schema::Job job = right(samples::raw_exec_service);
+    schema::Job job = canonical(samples::raw_exec_service);
     auto& resources = *task(job).mutable_resources();
     resources.mutable_numa()->set_affinity("require");
     EXPECT_EQ(warning_text(validate(job).warnings),
@@ -346,7 +336,7 @@ TEST(Validate, rules_of_services_and_templates) {
 }
 
 TEST(Validate, system_jobs_have_rules_of_their_own) {
-    schema::Job job = right(
+    schema::Job job = canonical(
         "job \"s\" {\n type = \"system\"\n group \"g\" {\n  count = 2\n  task \"t\" { driver = "
         "\"d\" }\n }\n}");
     EXPECT_EQ(error_text(validate(job).errors),
@@ -372,7 +362,7 @@ TEST(Validate, system_jobs_have_rules_of_their_own) {
 }
 
 TEST(Validate, endless_complaints_are_cut) {
-    schema::Job job = right(samples::raw_exec_service);
+    schema::Job job = canonical(samples::raw_exec_service);
     for (int i = 0; i < 500; ++i) job.add_task_groups()->set_name("g" + std::to_string(i));
     const Validation validation = validate(job);
     ASSERT_EQ(validation.errors.size(), 101U);
@@ -388,7 +378,7 @@ TEST(Validate, likely_mistakes_that_nomad_accepts_are_warnings) {
         {[](auto& job) { task(job).mutable_restart_policy()->set_interval(1); }, "at least 5s"},
         {[](auto& job) { task(job).mutable_restart_policy()->set_mode("again"); }, "as fail"}};
     for (const Row& row : rows) {
-        schema::Job job = right(samples::raw_exec_service);
+        schema::Job job = canonical(samples::raw_exec_service);
         row.change(job);
         const Validation validation = validate(job);
         EXPECT_EQ(error_text(validation.errors), "");
@@ -398,7 +388,7 @@ TEST(Validate, likely_mistakes_that_nomad_accepts_are_warnings) {
 }
 
 TEST(Validate, old_ways_are_warned_about) {
-    schema::Job job = right(samples::raw_exec_service);
+    schema::Job job = canonical(samples::raw_exec_service);
     group(job).mutable_update()->set_max_parallel(3);
     group(job).set_max_client_disconnect(1);
     task(job).mutable_resources()->add_networks()->set_mode("host");
@@ -413,7 +403,7 @@ TEST(Validate, old_ways_are_warned_about) {
 }
 
 TEST(Validate, a_policy_that_has_just_enough_time_is_right) {
-    schema::Job job = right(samples::raw_exec_service);
+    schema::Job job = canonical(samples::raw_exec_service);
     set_attempts(job, 10, "constant", 60, 600);
     EXPECT_EQ(error_text(validate(job).errors), "");
     set_attempts(job, 5, "exponential", 30, 480);
@@ -421,7 +411,7 @@ TEST(Validate, a_policy_that_has_just_enough_time_is_right) {
 }
 
 TEST(Validate, two_tasks_may_use_the_same_label_for_their_ports) {
-    schema::Job job = right(samples::raw_exec_service);
+    schema::Job job = canonical(samples::raw_exec_service);
     *group(job).add_tasks() = task(job);
     group(job).mutable_tasks(1)->set_name("other");
     for (schema::Task& one : *group(job).mutable_tasks()) {
@@ -439,7 +429,7 @@ TEST(Validate, two_tasks_may_use_the_same_label_for_their_ports) {
 }
 
 TEST(Validate, a_time_zone_that_servers_do_not_know_is_refused_before_they_see_it) {
-    schema::Job job = right(samples::periodic_batch);
+    schema::Job job = canonical(samples::periodic_batch);
     const TimeZones zones{{job.periodic().time_zone(), {{0, 0}}}};
     EXPECT_EQ(error_text(validate(job, {.time_zones = &zones}).errors), "");
     job.mutable_periodic()->set_time_zone("America/Nowhere");
@@ -450,7 +440,7 @@ TEST(Validate, a_time_zone_that_servers_do_not_know_is_refused_before_they_see_i
 }
 
 TEST(Validate, the_time_zone_of_a_schedule_is_looked_at_as_well) {
-    schema::Job job = right(samples::raw_exec_service);
+    schema::Job job = canonical(samples::raw_exec_service);
     auto& cron = *task(job).mutable_schedule()->mutable_cron();
     cron.set_start("0 8 * * *");
     cron.set_end("0 18 * * *");

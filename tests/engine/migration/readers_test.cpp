@@ -4,7 +4,7 @@
 #include "engine/migration/message_pack.hpp"
 #include "engine/migration/nomad_node.hpp"
 #include "engine/migration/snappy.hpp"
-#include "tests/engine/migration/files.hpp"
+#include "tests/engine/source_file.hpp"
 
 namespace drover::migration {
 namespace {

@@ -13,7 +13,7 @@
 #include "engine/state/rules/invariants.hpp"
 #include "engine/state/rules/scheduler_configuration.hpp"
 #include "io/nomad_snapshot/nomad_snapshot.hpp"
-#include "tests/engine/migration/files.hpp"
+#include "tests/engine/source_file.hpp"
 
 namespace drover::migration {
 namespace {

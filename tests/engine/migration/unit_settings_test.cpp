@@ -1,9 +1,9 @@
 // The comparison of systemd units names what a move would drop.
 #include "engine/migration/unit_settings.hpp"
+#include "tests/engine/source_file.hpp"
 
 #include <gtest/gtest.h>
 
-#include "tests/engine/migration/files.hpp"
 
 namespace drover::migration {
 namespace {

@@ -5,11 +5,11 @@
 #include <iterator>
 #include <string>
 
-namespace drover::migration {
+namespace drover {
 
 inline std::string source_file(const std::string& path) {
     std::ifstream file{DROVER_SOURCE_DIR "/" + path, std::ios::binary};
     return {std::istreambuf_iterator<char>{file}, {}};
 }
 
-}  // namespace drover::migration
+}  // namespace drover
