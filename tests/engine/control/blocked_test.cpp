@@ -9,6 +9,7 @@
 #include "engine/schema/job.pb.h"
 #include "tests/engine/control/led.hpp"
 #include "tests/engine/scheduler/harness.hpp"
+#include "tests/engine/state/entries.hpp"
 
 namespace drover::control::testing {
 namespace {
@@ -162,14 +163,6 @@ schema::Entry registration(schema::Job job, Led& led) {
     return entry;
 }
 
-schema::Entry ending(const state::AllocationRow& row) {
-    schema::Entry entry;
-    auto& allocation = *entry.mutable_update_allocations()->add_allocations();
-    allocation.set_id(row.id.raw());
-    allocation.set_client_status("complete");
-    return entry;
-}
-
 std::size_t live_count(const Led& led) {
     std::size_t live = 0;
     const auto view = led.view();
@@ -274,18 +267,14 @@ schema::Entry random_end(const Led& led, Prng& prng) {
         if (!row->terminal() || !row->client_terminal()) live.push_back(row);
     }
     if (live.empty()) return {};
-    return ending(*live[prng.below(live.size())]);
+    return entries::client_report(live[prng.below(live.size())]->id, "complete");
 }
 
 schema::Entry random_entry(Led& led, int number, Prng& prng) {
-    schema::Entry entry;
-    const auto id = node_id(static_cast<std::uint32_t>(prng.between(1, property_nodes))).raw();
+    const Uuid id = node_id(static_cast<std::uint32_t>(prng.between(1, property_nodes)));
     switch (prng.below(8)) {
         case 0:
-            entry.mutable_change_node_eligibility()->set_node_id(id);
-            entry.mutable_change_node_eligibility()->set_eligibility(
-                prng.chance(1, 3) ? "ineligible" : "eligible");
-            return entry;
+            return entries::eligibility_change(id, prng.chance(1, 3) ? "ineligible" : "eligible");
         case 1:
         case 2:
         case 3:
@@ -293,13 +282,6 @@ schema::Entry random_entry(Led& led, int number, Prng& prng) {
         default:
             return registration(random_job(number % 12, prng), led);
     }
-}
-
-schema::Entry everybody_eligible(std::uint32_t node) {
-    schema::Entry entry;
-    entry.mutable_change_node_eligibility()->set_node_id(node_id(node).raw());
-    entry.mutable_change_node_eligibility()->set_eligibility("eligible");
-    return entry;
 }
 
 void nobody_waits_in_vain(const Led& led) {
@@ -333,7 +315,7 @@ void check_random_history(std::uint64_t seed) {
     led.settle();
     nobody_waits_in_vain(led);
     for (std::uint32_t node = 1; node <= property_nodes; ++node) {
-        led.apply(everybody_eligible(node));
+        led.apply(entries::eligibility_change(node_id(node), "eligible"));
     }
     led.settle();
     nobody_waits_in_vain(led);

@@ -16,14 +16,6 @@ struct Stored {
     Prng ids{1};
 
     Stored() { harness.register_job(make_job("web", 1)); }
-    state::EvaluationPtr evaluation(const std::string& job = "web") {
-        schema::Entry entry;
-        auto& one = *entry.mutable_upsert_evaluations()->add_evaluations();
-        one = harness.make_evaluation(job);
-        const Uuid id = state::to_uuid(one.id());
-        harness.apply(std::move(entry));
-        return harness.view().evaluation(id);
-    }
     std::vector<EntryPtr> close(const Endings& endings) {
         return close_evaluations(harness.view(), Config{}, endings, {harness.wall, ids});
     }
@@ -31,7 +23,7 @@ struct Stored {
 
 TEST(Closing, says_why) {
     Stored stored;
-    const auto entries = stored.close({{stored.evaluation()}, {stored.evaluation()}, {}});
+    const auto entries = stored.close({{stored.harness.add_evaluation("web")}, {stored.harness.add_evaluation("web")}, {}});
     ASSERT_EQ(entries.size(), 1U);
     const auto& closed = entries[0]->upsert_evaluations().evaluations();
     ASSERT_EQ(closed.size(), 2);
@@ -62,8 +54,8 @@ TEST(Closing, a_refused_cancellation_stays_tracked_and_is_retried) {
 
 TEST(Closing, what_is_given_up_is_followed_up_unless_its_job_is_gone) {
     Stored stored;
-    const auto of_web = stored.evaluation();
-    const auto of_nobody = stored.evaluation("purged");
+    const auto of_web = stored.harness.add_evaluation("web");
+    const auto of_nobody = stored.harness.add_evaluation("purged");
     const auto entries = stored.close({{}, {}, {of_web, of_nobody}});
     ASSERT_EQ(entries.size(), 1U);
     const auto& written = entries[0]->upsert_evaluations().evaluations();
@@ -78,7 +70,7 @@ TEST(Closing, what_is_given_up_is_followed_up_unless_its_job_is_gone) {
 TEST(Closing, a_storm_of_them_takes_several_entries) {
     Stored stored;
     Endings endings;
-    for (int i = 0; i < 1500; ++i) endings.superseded.push_back(stored.evaluation());
+    for (int i = 0; i < 1500; ++i) endings.superseded.push_back(stored.harness.add_evaluation("web"));
     const auto entries = stored.close(endings);
     ASSERT_EQ(entries.size(), 3U);
     EXPECT_EQ(entries[0]->upsert_evaluations().evaluations_size(), 728);
@@ -87,7 +79,7 @@ TEST(Closing, a_storm_of_them_takes_several_entries) {
 
 TEST(Closing, what_is_gone_is_left_alone) {
     Stored stored;
-    auto gone = std::make_shared<schema::Evaluation>(*stored.evaluation());
+    auto gone = std::make_shared<schema::Evaluation>(*stored.harness.add_evaluation("web"));
     gone->set_id(node_id(9).raw());
     EXPECT_TRUE(stored.close({{gone}, {}, {gone}}).empty());
 }

@@ -7,6 +7,7 @@
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
 #include "tests/engine/control/led.hpp"
+#include "tests/engine/state/entries.hpp"
 #include "tests/engine/state/fixture.hpp"
 
 namespace drover::control {
@@ -14,12 +15,6 @@ namespace {
 
 using namespace std::chrono_literals;
 using namespace state::testing;
-
-void raise_level(World& world) {
-    schema::Entry entry;
-    entry.mutable_change_feature_level()->set_level(2);
-    world.must(entry);
-}
 
 // A job whose one evaluation is complete and whose one allocation has ended so.
 void run_to_its_end(World& world, schema::Job job, std::uint32_t number,
@@ -34,13 +29,6 @@ void run_to_its_end(World& world, schema::Job job, std::uint32_t number,
     schema::Evaluation done = make_evaluation(number, id, "complete");
     done.set_type(type);
     world.evaluate(std::move(done));
-}
-
-void stop(World& world, const std::string& id) {
-    schema::Entry entry;
-    entry.mutable_deregister_job()->set_namespace_("default");
-    entry.mutable_deregister_job()->set_job_id(id);
-    world.must(entry);
 }
 
 schema::Reaping all_of(const state::StateView& view, const GarbageAges& ages, WallTime wall) {
@@ -61,18 +49,18 @@ using Names = std::vector<std::string>;
 
 TEST(Garbage, jobs_go_that_nobody_can_start_again) {
     World world;
-    raise_level(world);
+    world.must(entries::level_change(2));
     world.register_node(1);
     run_to_its_end(world, make_job("done", 1, "batch"), 1);
     run_to_its_end(world, make_job("ended-service"), 2);
     run_to_its_end(world, make_job("stopped-service"), 3);
-    stop(world, "stopped-service");
+    world.must(entries::job_stop("stopped-service"));
     schema::Job parent = make_job("parent", 1, "batch");
     parent.mutable_periodic()->set_enabled(true);
     world.register_job(parent);
     parent.set_id("stopped-parent");
     world.register_job(parent);
-    stop(world, "stopped-parent");
+    world.must(entries::job_stop("stopped-parent"));
     run_to_its_end(world, make_job("tagged", 1, "batch"), 4);
     schema::Entry tag;
     tag.mutable_tag_job_version()->set_namespace_("default");
@@ -89,7 +77,7 @@ TEST(Garbage, jobs_go_that_nobody_can_start_again) {
 
 TEST(Garbage, a_job_stays_while_anything_of_it_may_be_asked_for) {
     World world;
-    raise_level(world);
+    world.must(entries::level_change(2));
     world.register_node(1);
     world.register_job(make_job("done", 1, "batch"), 1);
     world.wall_ns += Duration{5h}.count();
@@ -222,7 +210,7 @@ TEST(Garbage, nodes_and_deployments_go_when_they_are_over_and_empty) {
 
 TEST(Garbage, a_job_that_was_registered_again_is_not_purged) {
     World world;
-    raise_level(world);
+    world.must(entries::level_change(2));
     world.register_node(1);
     run_to_its_end(world, make_job("done", 1, "batch"), 1);
     schema::Entry reap;
@@ -242,7 +230,7 @@ TEST(Garbage, below_the_second_level_no_job_is_purged) {
 
 TEST(Garbage, a_purged_child_is_counted_no_more) {
     World world;
-    raise_level(world);
+    world.must(entries::level_change(2));
     world.register_node(1);
     schema::Job parent = make_job("parent", 1, "batch");
     parent.mutable_parameterized_job();
@@ -266,7 +254,7 @@ TEST(Garbage, a_purged_child_is_counted_no_more) {
 // However small the looks are: together they find what one look over everything finds.
 TEST(Garbage, small_looks_find_what_a_large_one_finds) {
     World world;
-    raise_level(world);
+    world.must(entries::level_change(2));
     world.register_node(1);
     for (std::uint32_t number = 1; number <= 40; ++number) {
         const bool ends = number % 3 != 0;
@@ -290,15 +278,12 @@ TEST(Garbage, small_looks_find_what_a_large_one_finds) {
 
 TEST(Garbage, an_operators_wish_takes_everything_that_is_over_in_one_go) {
     World world;
-    raise_level(world);
+    world.must(entries::level_change(2));
     world.register_node(1);
     for (std::uint32_t number = 1; number <= 30; ++number) {
         run_to_its_end(world, make_job("j" + std::to_string(number), 1, "batch"), number);
     }
-    schema::Entry down;
-    down.mutable_change_node_status()->set_node_id(node_id(1).raw());
-    down.mutable_change_node_status()->set_status("down");
-    world.must(down);
+    world.must(entries::node_status_change(node_id(1), "down"));
     testing::Led led{world.state.view()};
     led.pass_time(1h);  // after all of that
     const auto entry = collect_everything(led.view(), {testing::Led::start + 1h, led.ids()},
@@ -319,9 +304,7 @@ TEST(Garbage, an_operators_wish_takes_everything_that_is_over_in_one_go) {
 
 TEST(Garbage, a_restoration_that_nobody_ends_is_forgotten_after_an_hour) {
     World world;
-    schema::Entry level;
-    level.mutable_change_feature_level()->set_level(3);
-    world.must(level);
+    world.must(entries::level_change(3));
     schema::Entry piece;
     piece.mutable_stage_restoration()->mutable_part()->add_sections()->set_name("jobs");
     world.must(piece);

@@ -35,11 +35,7 @@ struct LanesTest : ::testing::Test {
     void enqueue(schema::Job job) {
         const std::string id = job.id();
         harness.register_job(std::move(job));
-        schema::Entry entry;
-        *entry.mutable_upsert_evaluations()->add_evaluations() = harness.make_evaluation(id);
-        const Uuid evaluation = state::to_uuid(entry.upsert_evaluations().evaluations(0).id());
-        harness.apply(std::move(entry));
-        broker.enqueue(harness.view().evaluation(evaluation), now, harness.wall);
+        broker.enqueue(harness.add_evaluation(id), now, harness.wall);
     }
     std::optional<PlanWanted> take_up() {
         const bool may = lanes->may_take_up(broker, harness.view(), now);

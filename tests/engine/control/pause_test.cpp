@@ -15,9 +15,7 @@ TEST(Pause, a_plan_that_comes_too_late_places_nothing_and_is_made_again_afterwar
     Harness harness;
     harness.add_nodes(1);
     harness.register_job(make_job("web", 2));
-    schema::Entry asked;
-    *asked.mutable_upsert_evaluations()->add_evaluations() = harness.make_evaluation("web");
-    harness.apply(std::move(asked));
+    harness.add_evaluation("web");
     state::State state = state::State::fork(harness.view());
     const Moment moment{Instant{}, harness.wall};
     Leader leader{Config{}, state::StateConfig{}, Prng{1}, state.view(), moment};

@@ -9,6 +9,7 @@
 #include "engine/schema/job.pb.h"
 #include "engine/schema/periodic_launch.pb.h"
 #include "engine/state/rules/children.hpp"
+#include "tests/engine/state/entries.hpp"
 #include "tests/engine/state/fixture.hpp"
 
 namespace drover::control {
@@ -31,9 +32,7 @@ struct Clockwork {
 
     explicit Clockwork(std::uint32_t level = 2) {
         world.wall_ns = start_s * 1'000'000'000;
-        schema::Entry entry;
-        entry.mutable_change_feature_level()->set_level(level);
-        world.must(entry);
+        world.must(entries::level_change(level));
         elect();
     }
     [[nodiscard]] Moment moment() const {
@@ -185,10 +184,7 @@ TEST(Periodic, a_stopped_job_is_launched_no_more) {
     Clockwork clock;
     clock.register_periodic("*/20 * * * * * *");
     clock.run_until(25);
-    schema::Entry stop;
-    stop.mutable_deregister_job()->set_namespace_("default");
-    stop.mutable_deregister_job()->set_job_id("tick");
-    clock.apply(stop);
+    clock.apply(entries::job_stop("tick"));
     clock.run_until(85);
     EXPECT_EQ(clock.launches(), (Launches{20}));
     EXPECT_FALSE(clock.periodic->next_deadline());

@@ -7,6 +7,7 @@
 #include "engine/control/evaluations/lanes.hpp"
 #include "engine/schema/objects/placement_batch.hpp"
 #include "tests/engine/scheduler/harness.hpp"
+#include "tests/engine/state/entries.hpp"
 
 namespace drover::control {
 namespace {
@@ -75,12 +76,7 @@ TEST_P(PlanCheck, the_status_of_a_deployment_is_not_for_a_plan_to_change) {
     const auto plan = harness.dry(harness.make_evaluation("agent", "system")).plan();
     ASSERT_EQ(plan.deployment().task_groups(0).desired_total(), 3);
     const auto change_to = [&](const char* status) {
-        schema::Entry entry;
-        auto& update = *entry.mutable_change_deployment()->mutable_status();
-        update.set_deployment_id(deployment->id());
-        update.set_status(status);
-        update.set_description("by an operator");
-        harness.apply(std::move(entry));
+        harness.apply(entries::deployment_status_change(deployment->id(), status, "by an operator"));
     };
     change_to("paused");
     const auto paused = check_plan(harness.view(), plan).plan;
@@ -195,11 +191,7 @@ protected:
         return lanes.plan_computed(wanted.work, output, harness.view(), {harness.wall, prng});
     }
     void enqueue(const std::string& job) {
-        schema::Entry entry;
-        *entry.mutable_upsert_evaluations()->add_evaluations() = harness.make_evaluation(job);
-        const Uuid id = state::to_uuid(entry.upsert_evaluations().evaluations(0).id());
-        harness.apply(std::move(entry));
-        broker.enqueue(harness.view().evaluation(id), Instant{}, harness.wall);
+        broker.enqueue(harness.add_evaluation(job), Instant{}, harness.wall);
     }
 
     std::function<void()> meanwhile = [] {};

@@ -81,9 +81,7 @@ std::shared_ptr<const schema::SchedulerOutput> overfull(const PlanWanted& wanted
 // What the leader says of nodes after four plans that node 1 refused.
 std::vector<EntryPtr> marks_after_refusals(Harness& harness) {
     harness.register_job(make_job("web", 1));
-    schema::Entry asked;
-    *asked.mutable_upsert_evaluations()->add_evaluations() = harness.make_evaluation("web");
-    harness.apply(std::move(asked));
+    harness.add_evaluation("web");
     const Moment moment{Instant{minute}, harness.wall};
     Leader leader{strict(4), state::StateConfig{}, Prng{1}, harness.view(), moment};
     std::vector<EntryPtr> marks;
@@ -115,9 +113,7 @@ TEST(Refusals, are_told_to_the_host_until_it_has_looked) {
     Harness harness;
     harness.add_nodes(2);
     harness.register_job(make_job("web", 1));
-    schema::Entry asked;
-    *asked.mutable_upsert_evaluations()->add_evaluations() = harness.make_evaluation("web");
-    harness.apply(std::move(asked));
+    harness.add_evaluation("web");
     const Moment moment{Instant{minute}, harness.wall};
     Leader leader{Config{}, state::StateConfig{}, Prng{1}, harness.view(), moment};
     const Orders first = leader.work(harness.view(), moment);

@@ -8,6 +8,7 @@
 #include "engine/schema/job.pb.h"
 #include "tests/engine/control/led.hpp"
 #include "tests/engine/scheduler/harness.hpp"
+#include "tests/engine/state/entries.hpp"
 
 namespace drover::control::testing {
 namespace {
@@ -59,11 +60,8 @@ state::StateView full_fleet(std::int64_t waiting) {
 }
 
 schema::Entry one_node_frees(const state::StateView& view) {
-    schema::Entry entry;
-    auto& allocation = *entry.mutable_update_allocations()->add_allocations();
-    allocation.set_id((*view.allocations_of({"default", "full"}).begin())->id.raw());
-    allocation.set_client_status("complete");
-    return entry;
+    const auto full = view.allocations_of({"default", "full"});
+    return entries::client_report((*full.begin())->id, "complete");
 }
 
 void unblock(benchmark::State& bench) {

@@ -8,6 +8,7 @@
 #include "engine/schema/request.pb.h"
 #include "engine/state/query/query.hpp"
 #include "engine/state/rules/global_rows.hpp"
+#include "tests/engine/state/entries.hpp"
 #include "tests/engine/state/random_entries.hpp"
 
 namespace drover::regions {
@@ -15,9 +16,7 @@ namespace {
 
 struct TestRegion {
     TestRegion() {
-        schema::Entry entry;
-        entry.mutable_change_feature_level()->set_level(state::newest_level);
-        apply(entry);
+        apply(entries::level_change(state::newest_level));
     }
 
     bool apply(schema::Entry entry) {

@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/engine/scheduler/harness.hpp"
+#include "tests/engine/state/entries.hpp"
 
 namespace drover::scheduler::testing {
 namespace {
@@ -108,11 +109,7 @@ TEST(Deployment, a_halted_one_still_makes_good_what_was_lost) {
     Harness harness;
     harness.add_nodes(3);
     harness.run(version(1, 3, 1));
-    schema::Entry entry;
-    auto& status = *entry.mutable_change_deployment()->mutable_status();
-    status.set_deployment_id(latest(harness)->id());
-    status.set_status("paused");
-    harness.apply(std::move(entry));
+    harness.apply(entries::deployment_status_change(latest(harness)->id(), "paused"));
     harness.set_status(1, "down");
     harness.evaluate("api");
     EXPECT_EQ(harness.live("api").size(), 3U);

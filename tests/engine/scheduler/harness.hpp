@@ -17,6 +17,7 @@
 #include "engine/schema/entry.pb.h"
 #include "engine/schema/objects/placement_batch.hpp"
 #include "engine/state/state.hpp"
+#include "tests/engine/state/entries.hpp"
 
 namespace drover::scheduler::testing {
 
@@ -137,16 +138,10 @@ public:
         for (std::uint32_t number = 1; number <= count; ++number) add(make_node(number));
     }
     void set_status(std::uint32_t node, const std::string& status) {
-        schema::Entry entry;
-        entry.mutable_change_node_status()->set_node_id(node_id(node).raw());
-        entry.mutable_change_node_status()->set_status(status);
-        apply(std::move(entry));
+        apply(entries::node_status_change(node_id(node), status));
     }
     void set_eligibility(std::uint32_t node, const std::string& eligibility) {
-        schema::Entry entry;
-        entry.mutable_change_node_eligibility()->set_node_id(node_id(node).raw());
-        entry.mutable_change_node_eligibility()->set_eligibility(eligibility);
-        apply(std::move(entry));
+        apply(entries::eligibility_change(node_id(node), eligibility));
     }
     void register_job(schema::Job job) {
         schema::Entry entry;
@@ -154,12 +149,7 @@ public:
         apply(std::move(entry));
     }
     void deregister(const std::string& id, bool purge = false) {
-        schema::Entry entry;
-        auto& body = *entry.mutable_deregister_job();
-        body.set_namespace_("default");
-        body.set_job_id(id);
-        body.set_purge(purge);
-        apply(std::move(entry));
+        apply(purge ? entries::job_purge(id) : entries::job_stop(id));
     }
 
     [[nodiscard]] schema::Evaluation make_evaluation(const std::string& job,
@@ -175,6 +165,14 @@ public:
         evaluation.set_status("pending");
         return evaluation;
     }
+    // Stores a pending evaluation, as a leader finds it.
+    state::EvaluationPtr add_evaluation(const std::string& job) {
+        schema::Entry entry;
+        *entry.mutable_upsert_evaluations()->add_evaluations() = make_evaluation(job);
+        apply(entry);
+        return view().evaluation(state::to_uuid(entry.upsert_evaluations().evaluations(0).id()));
+    }
+
     // What the scheduler would do; nothing is committed.
     [[nodiscard]] schema::SchedulerOutput dry(const schema::Evaluation& evaluation) {
         PlanInputs inputs;

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "tests/engine/scheduler/rows.hpp"
+#include "tests/engine/state/entries.hpp"
 
 namespace drover::scheduler::testing {
 namespace {
@@ -158,11 +159,7 @@ protected:
         return rows;
     }
     void pause() {
-        schema::Entry entry;
-        auto& status = *entry.mutable_change_deployment()->mutable_status();
-        status.set_deployment_id(harness.view().latest_deployment({"default", "api"})->id());
-        status.set_status("paused");
-        harness.apply(std::move(entry));
+        harness.apply(entries::deployment_status_change(harness.view().latest_deployment({"default", "api"})->id(), "paused"));
     }
 
     Harness harness;

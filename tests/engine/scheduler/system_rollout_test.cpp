@@ -10,6 +10,7 @@
 #include "engine/schema/job.pb.h"
 #include "engine/schema/objects/statuses.hpp"
 #include "tests/engine/scheduler/harness.hpp"
+#include "tests/engine/state/entries.hpp"
 #include "tests/long_form.hpp"
 
 namespace drover::scheduler::testing {
@@ -56,12 +57,7 @@ struct World : Harness {
                           [&](const auto& row) { return row->body.job_version() == version; }));
     }
     void change_deployment(const std::string& status) {
-        schema::Entry entry;
-        auto& update = *entry.mutable_change_deployment()->mutable_status();
-        update.set_deployment_id(deployment()->id());
-        update.set_status(status);
-        update.set_description(status);
-        apply(std::move(entry));
+        apply(entries::deployment_status_change(deployment()->id(), status, status));
     }
 };
 

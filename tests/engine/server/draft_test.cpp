@@ -10,6 +10,7 @@
 #include "engine/schema/objects/task_events.hpp"
 #include "engine/state/features.hpp"
 #include "tests/engine/scheduler/harness.hpp"
+#include "tests/engine/state/entries.hpp"
 
 namespace drover::server {
 namespace {
@@ -193,9 +194,7 @@ TEST(DraftReport, a_service_without_a_main_task_is_not_replaced_when_it_ends) {
     task.mutable_lifecycle()->set_hook("prestart");
     const std::string refusal = desk.refusal(registration);
     EXPECT_NE(refusal.find("needs level 4"), std::string::npos) << refusal;
-    schema::Entry level;
-    level.mutable_change_feature_level()->set_level(4);
-    desk.harness.apply(level);
+    desk.harness.apply(entries::level_change(4));
     EXPECT_EQ(desk.refusal(registration), "");
 }
 
@@ -242,9 +241,7 @@ schema::Request report_of(const state::AllocationRow& row, bool healthy) {
 
 TEST(DraftReport, is_written_down_as_far_as_it_is_news) {
     Desk desk;
-    schema::Entry level;
-    level.mutable_change_feature_level()->set_level(state::reports_level);
-    desk.harness.apply(level);
+    desk.harness.apply(entries::level_change(state::reports_level));
     desk.harness.add_nodes(1);
     desk.harness.run(make_job("web", 1));
     const auto first = desk.grant(report_of(*desk.harness.live("web")[0], false));
@@ -408,11 +405,7 @@ TEST(DraftEvaluations, are_deleted_while_they_are_paused_and_only_if_nothing_nee
     const std::string needed{desk.harness.live("web")[0]->body.eval_id()};
     std::vector<std::string> pending;
     for (int i = 0; i < 3; ++i) {
-        schema::Entry entry;
-        auto& one = *entry.mutable_upsert_evaluations()->add_evaluations();
-        one = desk.harness.make_evaluation("web");
-        pending.push_back(one.id());
-        desk.harness.apply(entry);
+        pending.push_back(desk.harness.add_evaluation("web")->id());
     }
     EXPECT_EQ(desk.refusal(deletion({pending[0]})),
               "eval broker is enabled; eval broker must be paused to delete evals");

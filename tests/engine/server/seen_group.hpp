@@ -12,6 +12,7 @@
 #include "engine/schema/server.pb.h"
 #include "engine/server/members/group.hpp"
 #include "engine/state/state.hpp"
+#include "tests/engine/state/entries.hpp"
 
 namespace drover::server {
 
@@ -49,9 +50,7 @@ struct SeenGroup {
     }
     void add_row(std::uint64_t raft_id) { add_row(server_info(raft_id)); }
     void set_level(std::uint32_t level) {
-        schema::Entry entry;
-        entry.mutable_change_feature_level()->set_level(level);
-        apply(entry);
+        apply(entries::level_change(level));
     }
     void mark(std::uint64_t raft_id, schema::Departure departure) {
         schema::Entry entry;

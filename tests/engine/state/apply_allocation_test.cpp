@@ -5,6 +5,7 @@
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
+#include "tests/engine/state/entries.hpp"
 #include "tests/engine/state/fixture.hpp"
 
 namespace drover::state {
@@ -29,9 +30,7 @@ struct Cluster : World {
 TEST(ApplyReport, OrderAndEndsHoldFromLevelFourOn) {
     for (const std::uint32_t level : {3U, 4U}) {
         Cluster world;
-        schema::Entry raise;
-        raise.mutable_change_feature_level()->set_level(level);
-        world.must(raise);
+        world.must(entries::level_change(level));
         world.place(make_allocation(1, "a"));
         const auto report = [&](const char* status, std::uint64_t sequence) {
             schema::Entry entry;
@@ -92,10 +91,7 @@ TEST(ApplyPlan, NodeUsageCountsOnlyWhatIsNotTerminal) {
 
 TEST(ApplyPlan, AnAllocationForAStoppedJobIsDroppedSilently) {
     Cluster world;
-    schema::Entry stop;
-    stop.mutable_deregister_job()->set_namespace_("default");
-    stop.mutable_deregister_job()->set_job_id("a");
-    world.must(stop);
+    world.must(entries::job_stop("a"));
     world.place(make_allocation(1, "a"));
     EXPECT_FALSE(world.allocation(1));
 }
@@ -204,11 +200,8 @@ TEST(ApplyTransition, AStoppedJobMayForgoTheShutdownDelaysOfWhatStillRuns) {
     for (std::uint32_t number : {1U, 2U}) world.place(make_allocation(number, "a"));
     world.place(make_allocation(3, "b"));
     world.report(1, "complete");
-    schema::Entry entry;
-    auto& body = *entry.mutable_deregister_job();
-    body.set_namespace_("default");
-    body.set_job_id("a");
-    body.set_no_shutdown_delay(true);
+    schema::Entry entry = entries::job_stop("a");
+    entry.mutable_deregister_job()->set_no_shutdown_delay(true);
     world.must(entry);
     world.stop(2);
     const auto hurries = [&world](std::uint32_t number) {

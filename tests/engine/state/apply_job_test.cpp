@@ -5,6 +5,7 @@
 #include "engine/schema/job.pb.h"
 #include "engine/schema/periodic_launch.pb.h"
 #include "engine/state/rules/scheduler_configuration.hpp"
+#include "tests/engine/state/entries.hpp"
 #include "tests/engine/state/fixture.hpp"
 
 namespace drover::state {
@@ -64,11 +65,7 @@ TEST(ApplyJob, APeriodicJobRemembersItsLatestLaunchUntilItIsPurged) {
     ASSERT_TRUE(restored.has_value());
     EXPECT_EQ(restored->digest(), world.state.digest());
     EXPECT_EQ(restored->view().periodic_launch(job_key("a"))->launch(), 200);
-    schema::Entry purge;
-    purge.mutable_deregister_job()->set_namespace_("default");
-    purge.mutable_deregister_job()->set_job_id("a");
-    purge.mutable_deregister_job()->set_purge(true);
-    world.must(purge);
+    world.must(entries::job_purge("a"));
     EXPECT_FALSE(world.state.view().periodic_launch(job_key("a")));
 }
 
@@ -134,9 +131,7 @@ TEST(ApplyJob, SixVersionsAreKeptAndTheLastStableOneOutlivesThem) {
 TEST(ApplyJob, StoppingIsANewVersionAndRegisteringAgainTheNext) {
     World world;
     world.register_job(make_job("a"));
-    schema::Entry stop;
-    stop.mutable_deregister_job()->set_namespace_("default");
-    stop.mutable_deregister_job()->set_job_id("a");
+    schema::Entry stop = entries::job_stop("a");
     *stop.mutable_deregister_job()->mutable_evaluation() = make_evaluation(1, "a", "complete");
     world.must(stop);
     JobPtr job = world.state.view().job(job_key("a"));
@@ -156,11 +151,7 @@ TEST(ApplyJob, APurgedJobLeavesNothingButWhatItsAllocationsNeed) {
     world.register_job(make_job("a"), 1);
     world.place(make_allocation(1, "a"));
     std::uint64_t created = world.state.view().job(job_key("a"))->create_index();
-    schema::Entry purge;
-    purge.mutable_deregister_job()->set_namespace_("default");
-    purge.mutable_deregister_job()->set_job_id("a");
-    purge.mutable_deregister_job()->set_purge(true);
-    world.must(purge);
+    world.must(entries::job_purge("a"));
     StateView view = world.state.view();
     EXPECT_FALSE(view.job(job_key("a")));
     EXPECT_FALSE(view.job_summary(job_key("a")));

@@ -3,6 +3,7 @@
 
 #include "engine/schema/node.pb.h"
 #include "engine/schema/server.pb.h"
+#include "tests/engine/state/entries.hpp"
 #include "tests/engine/state/fixture.hpp"
 
 namespace drover::state {
@@ -10,13 +11,6 @@ namespace {
 
 using namespace testing;
 using namespace std::string_literals;
-
-schema::Entry status_change(std::uint32_t number, const std::string& status) {
-    schema::Entry entry;
-    entry.mutable_change_node_status()->set_node_id(node_id(number).raw());
-    entry.mutable_change_node_status()->set_status(status);
-    return entry;
-}
 
 TEST(ApplyNode, ANewNodeIsInitializingAndEligible) {
     World world;
@@ -32,7 +26,7 @@ TEST(ApplyNode, ANewNodeIsInitializingAndEligible) {
 TEST(ApplyNode, RegisteringAgainNeverChangesTheStatus) {
     World world;
     world.register_node(1);
-    world.must(status_change(1, "ready"));
+    world.must(entries::node_status_change(node_id(1), "ready"));
     world.register_node(1);
     EXPECT_EQ(world.state.view().node(node_id(1))->status(), "ready");
     EXPECT_EQ(world.state.view().node(node_id(1))->create_index(), 10U);
@@ -41,11 +35,11 @@ TEST(ApplyNode, RegisteringAgainNeverChangesTheStatus) {
 TEST(ApplyNode, MissedHeartbeatsAndReportsAreOrderedByIndex) {
     World world;
     world.register_node(1);
-    world.must(status_change(1, "ready"));
-    world.must(status_change(1, "down"));
+    world.must(entries::node_status_change(node_id(1), "ready"));
+    world.must(entries::node_status_change(node_id(1), "down"));
     NodePtr node = world.state.view().node(node_id(1));
     EXPECT_EQ(node->last_missed_heartbeat_index(), 12U);
-    world.must(status_change(1, "ready"));
+    world.must(entries::node_status_change(node_id(1), "ready"));
     EXPECT_EQ(world.state.view().node(node_id(1))->last_missed_heartbeat_index(), 0U);
 }
 
@@ -101,8 +95,8 @@ TEST(ApplyNode, RefusalsNameTheFieldAndTheRemedyAndChangeNothing) {
     World world;
     world.register_node(1);
     Digest before = world.state.digest();
-    EXPECT_EQ(world.apply(status_change(2, "ready")).error.code, Errc::not_found);
-    ApplyResult odd = world.apply(status_change(1, "sleepy"));
+    EXPECT_EQ(world.apply(entries::node_status_change(node_id(2), "ready")).error.code, Errc::not_found);
+    ApplyResult odd = world.apply(entries::node_status_change(node_id(1), "sleepy"));
     EXPECT_EQ(odd.outcome, Applied::refused);
     EXPECT_EQ(odd.error.message,
               "node status \"sleepy\" is not known: use one of initializing, ready, down, "
@@ -129,7 +123,7 @@ TEST(ApplyNode, TenEventsAreKept) {
     World world;
     world.register_node(1);
     for (int i = 0; i < 15; ++i) {
-        schema::Entry entry = status_change(1, i % 2 == 0 ? "ready" : "down");
+        schema::Entry entry = entries::node_status_change(node_id(1), i % 2 == 0 ? "ready" : "down");
         entry.mutable_change_node_status()->mutable_event()->set_message(std::to_string(i));
         world.must(entry);
     }
@@ -170,12 +164,6 @@ TEST(ApplyUnknown, AnIgnorableEntryIsSkippedAndAnyOtherStopsTheServer) {
     EXPECT_EQ(world.state.digest(), before);
 }
 
-schema::Entry level_change(std::uint32_t level) {
-    schema::Entry entry;
-    entry.mutable_change_feature_level()->set_level(level);
-    return entry;
-}
-
 schema::Entry registration(std::uint64_t raft_id, std::uint32_t level_max) {
     schema::Entry entry;
     schema::ServerInfo& server = *entry.mutable_register_server()->mutable_server();
@@ -189,9 +177,9 @@ schema::Entry registration(std::uint64_t raft_id, std::uint32_t level_max) {
 TEST(ApplyFeatureLevel, OnlyRises) {
     World world;
     world.state = State{{.supported_level = 3}};
-    world.must(level_change(3));
+    world.must(entries::level_change(3));
     EXPECT_EQ(world.state.view().feature_level(), 3U);
-    EXPECT_EQ(world.apply(level_change(2)).outcome, Applied::refused);
+    EXPECT_EQ(world.apply(entries::level_change(2)).outcome, Applied::refused);
 }
 
 TEST(ApplyFeatureLevel, IsRefusedByAllServersAlikeWhereOneOfThemIsWithoutIt) {
@@ -200,13 +188,13 @@ TEST(ApplyFeatureLevel, IsRefusedByAllServersAlikeWhereOneOfThemIsWithoutIt) {
         world.state = State{{.supported_level = supported}};
         world.must(registration(1, 3));
         world.must(registration(2, 2));
-        const ApplyResult result = world.apply(level_change(3));
+        const ApplyResult result = world.apply(entries::level_change(3));
         ASSERT_EQ(result.outcome, Applied::refused) << "the server without it goes on as well";
         EXPECT_NE(result.error.message.find("is not supported by s2 (release 0.2.0);"),
                   std::string::npos)
             << result.error.message;
         world.must(registration(2, 3));
-        EXPECT_EQ(world.apply(level_change(3)).outcome,
+        EXPECT_EQ(world.apply(entries::level_change(3)).outcome,
                   supported == 3 ? Applied::done : Applied::unknown)
             << "and stops only where it said that it supports it";
     }
@@ -216,7 +204,7 @@ TEST(ApplyFeatureLevel, AServerWithoutTheClustersLevelIsNotRegistered) {
     World world;
     world.state = State{{.supported_level = 50}};
     world.must(registration(1, 50));
-    world.must(level_change(50));
+    world.must(entries::level_change(50));
     const ApplyResult result = world.apply(registration(1, 2));
     ASSERT_EQ(result.outcome, Applied::refused);
     EXPECT_EQ(result.error.message,
@@ -240,7 +228,7 @@ TEST(ApplyFeatureLevel, WhatIsBehindALevelIsUnknownWithoutItAlthoughItCanBeRead)
     next.state = State{{.supported_level = rehearsal_level}};
     next.must(entry);
     EXPECT_EQ(next.state.view().rehearsals(), 1U);
-    next.must(level_change(rehearsal_level));
+    next.must(entries::level_change(rehearsal_level));
     const auto sections = write_snapshot(next.state.view());
     const auto restored = read_snapshot(sections, {.supported_level = rehearsal_level});
     ASSERT_TRUE(restored.has_value());

@@ -5,6 +5,7 @@
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/job.pb.h"
+#include "tests/engine/state/entries.hpp"
 #include "tests/engine/state/fixture.hpp"
 
 namespace drover::state {
@@ -190,17 +191,10 @@ TEST(ApplyJobStatus, FollowsWhatIsLeftOfTheJob) {
             world.report(1, row.client);
         }
         if (rolls && std::string{"running"} != row.deployment) {
-            schema::Entry entry;
-            auto& status = *entry.mutable_change_deployment()->mutable_status();
-            status.set_deployment_id(deployment.id());
-            status.set_status(row.deployment);
-            world.must(entry);
+            world.must(entries::deployment_status_change(deployment.id(), row.deployment));
         }
         if (row.stopped) {
-            schema::Entry entry;
-            entry.mutable_deregister_job()->set_namespace_("default");
-            entry.mutable_deregister_job()->set_job_id("a");
-            world.must(entry);
+            world.must(entries::job_stop("a"));
         }
         world.evaluate(make_evaluation(1, "a", row.evaluation));
         const StateView view = world.state.view();

@@ -8,6 +8,7 @@
 #include "engine/schema/request.pb.h"
 #include "engine/state/query/events.hpp"
 #include "engine/state/query/query.hpp"
+#include "tests/engine/state/entries.hpp"
 #include "tests/engine/state/fixture.hpp"
 #include "tests/engine/state/random_entries.hpp"
 
@@ -19,9 +20,7 @@ using Instance = schema::ServiceRegistration;
 
 struct Shop : World {
     explicit Shop(std::uint32_t level = 3) {
-        schema::Entry entry;
-        entry.mutable_change_feature_level()->set_level(level);
-        must(entry);
+        must(entries::level_change(level));
         schema::Job job = make_job("shop", 4);
         schema::TaskGroup& group = *job.mutable_task_groups(0);
         group.add_services()->set_provider("nomad");
@@ -60,16 +59,7 @@ struct Shop : World {
         tell(number, services, status);
     }
     void set_status(std::uint32_t node, const std::string& status) {
-        schema::Entry entry;
-        entry.mutable_change_node_status()->set_node_id(node_id(node).raw());
-        entry.mutable_change_node_status()->set_status(status);
-        must(entry);
-    }
-
-    [[nodiscard]] schema::Response ask(const schema::Query& question) const {
-        schema::Response response;
-        query(state.view(), "default", question, response);
-        return response;
+        must(entries::node_status_change(node_id(node), status));
     }
     [[nodiscard]] schema::Response service(const std::string& name = "web") const {
         schema::Query question;

@@ -5,10 +5,13 @@
 
 #include <memory>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "engine/schema/entry.pb.h"
+#include "engine/state/query/query.hpp"
 #include "engine/state/state.hpp"
+#include "tests/engine/state/entries.hpp"
 
 namespace drover::state::testing {
 
@@ -94,6 +97,13 @@ struct World {
         ASSERT_EQ(result.outcome, Applied::done) << result.error.message;
     }
 
+    [[nodiscard]] schema::Response ask(const schema::Query& question,
+                                       std::string_view namespace_ = "default") const {
+        schema::Response response;
+        query(state.view(), namespace_, question, response);
+        return response;
+    }
+
     void register_job(schema::Job job, std::uint32_t evaluation = 0) {
         schema::Entry entry;
         *entry.mutable_register_job()->mutable_job() = std::move(job);
@@ -134,11 +144,7 @@ struct World {
         must(std::move(entry));
     }
     void report(std::uint32_t number, const std::string& client_status) {
-        schema::Entry entry;
-        schema::Allocation& allocation = *entry.mutable_update_allocations()->add_allocations();
-        allocation.set_id(allocation_id(number).raw());
-        allocation.set_client_status(client_status);
-        must(std::move(entry));
+        must(entries::client_report(allocation_id(number), client_status));
     }
     void evaluate(schema::Evaluation evaluation) {
         schema::Entry entry;

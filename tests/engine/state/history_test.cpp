@@ -16,6 +16,7 @@
 #include "engine/state/node_work.hpp"
 #include "engine/state/row_hash.hpp"
 #include "engine/state/rules/names.hpp"
+#include "tests/engine/state/entries.hpp"
 #include "tests/engine/state/fixture.hpp"
 #include "tests/engine/state/random_entries.hpp"
 
@@ -183,9 +184,7 @@ void check_jobs(const StateView& view) {
 RC_GTEST_PROP(History, WhatIsInUseExists, (std::uint64_t seed)) {
     Dice dice{seed};
     World world;
-    schema::Entry level;
-    level.mutable_change_feature_level()->set_level(2);
-    world.apply(level);
+    world.apply(entries::level_change(2));
     for (int step = 0; step < 120; ++step) {
         schema::Entry entry =
             dice.below(2) == 0 ? random_name(dice) : random_entry(dice, world.state);
@@ -215,9 +214,7 @@ RC_GTEST_PROP(History, WhatIsInUseExists, (std::uint64_t seed)) {
 RC_GTEST_PROP(History, ChildrenAreCountedAsTheyStand, (std::uint64_t seed)) {
     Dice dice{seed};
     World world;
-    schema::Entry level;
-    level.mutable_change_feature_level()->set_level(2);
-    world.apply(level);
+    world.apply(entries::level_change(2));
     schema::Job parent = make_job("a");
     parent.mutable_parameterized_job();
     world.register_job(parent);

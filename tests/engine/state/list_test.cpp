@@ -7,6 +7,7 @@
 #include "engine/schema/job.pb.h"
 #include "engine/schema/request.pb.h"
 #include "engine/state/query/query.hpp"
+#include "tests/engine/state/entries.hpp"
 #include "tests/engine/state/fixture.hpp"
 #include "tests/engine/state/random_entries.hpp"
 
@@ -14,12 +15,6 @@ namespace drover::state {
 namespace {
 
 using namespace testing;
-
-schema::Response ask(const World& world, const schema::Query& question) {
-    schema::Response response;
-    query(world.state.view(), "*", question, response);
-    return response;
-}
 
 std::vector<schema::Query> all_lists() {
     std::vector<schema::Query> lists(9);
@@ -35,24 +30,18 @@ std::vector<schema::Query> all_lists() {
     return lists;
 }
 
-void raise_level(World& world) {
-    schema::Entry level;
-    level.mutable_change_feature_level()->set_level(2);
-    world.apply(level);
-}
-
 // A caller with the current index is told "unchanged", so every change must raise the index.
 RC_GTEST_PROP(List, EveryChangeRaisesTheIndex, (std::uint64_t seed)) {
     static const std::vector<schema::Query> lists = all_lists();
     Dice dice{seed};
     World world;
-    raise_level(world);
+    world.apply(entries::level_change(2));
     std::vector<schema::Response> before(lists.size());
     for (int step = 0; step < 80; ++step) {
         const schema::Entry entry = entry_of_any_kind(dice, world.state);
         world.apply(entry);
         for (std::size_t i = 0; i < lists.size(); ++i) {
-            schema::Response after = ask(world, lists[i]);
+            schema::Response after = world.ask(lists[i], "*");
             if (after.index() == before[i].index() &&
                 after.SerializeAsString() != before[i].SerializeAsString()) {
                 RC_LOG() << lists[i].DebugString() << "changed by " << entry.DebugString();
@@ -91,19 +80,19 @@ TEST(List, a_response_in_an_arena_has_the_same_rows_and_outlives_the_state) {
 
 TEST(List, is_reported_unchanged_for_a_current_index) {
     World world;
-    raise_level(world);
+    world.apply(entries::level_change(2));
     world.register_job(make_job("a"));
     for (schema::Query question : all_lists()) {
         ASSERT_TRUE(is_list(question));
-        question.set_known_index(ask(world, question).index());
-        EXPECT_TRUE(ask(world, question).unchanged()) << question.DebugString();
+        question.set_known_index(world.ask(question, "*").index());
+        EXPECT_TRUE(world.ask(question, "*").unchanged()) << question.DebugString();
     }
     schema::Query jobs;
     jobs.mutable_list_jobs();
-    jobs.set_known_index(ask(world, jobs).index());
+    jobs.set_known_index(world.ask(jobs, "*").index());
     world.register_job(make_job("b"));
-    EXPECT_FALSE(ask(world, jobs).unchanged());
-    EXPECT_EQ(ask(world, jobs).jobs().jobs_size(), 2);
+    EXPECT_FALSE(world.ask(jobs, "*").unchanged());
+    EXPECT_EQ(world.ask(jobs, "*").jobs().jobs_size(), 2);
 }
 
 TEST(List, a_batch_ends_after_turn_size_rows_whether_they_match_or_not) {
@@ -115,7 +104,7 @@ TEST(List, a_batch_ends_after_turn_size_rows_whether_they_match_or_not) {
     list.set_turn_size(4);
     int turns = 0, found = 0;
     do {
-        const schema::Response page = ask(world, list);
+        const schema::Response page = world.ask(list, "*");
         list.set_next_token(page.next_token());
         found += page.jobs().jobs_size();
         ++turns;
@@ -132,13 +121,13 @@ TEST(List, returns_job_stubs) {
     schema::Query list;
     list.mutable_list_jobs();
     list.mutable_job_stubs();
-    const schema::Job shown = ask(world, list).jobs().jobs(0);
+    const schema::Job shown = world.ask(list, "*").jobs().jobs(0);
     EXPECT_EQ(shown.id(), "a");
     EXPECT_EQ(shown.type(), job.type());
     EXPECT_EQ(shown.task_groups_size(), 0);
     EXPECT_EQ(shown.meta_size(), 0);
     list.mutable_job_stubs()->set_meta(true);
-    EXPECT_EQ(ask(world, list).jobs().jobs(0).meta_size(), 1);
+    EXPECT_EQ(world.ask(list, "*").jobs().jobs(0).meta_size(), 1);
 }
 
 TEST(List, KnownRowsAreLeftOutOnlyForWhoMayReadThem) {
@@ -150,8 +139,8 @@ TEST(List, KnownRowsAreLeftOutOnlyForWhoMayReadThem) {
     schema::Query list = all_lists()[0];
     list.mutable_job_stubs();
     list.mutable_known_rows();
-    *list.mutable_known_rows() = ask(world, list).rows();
-    EXPECT_EQ(ask(world, list).jobs().jobs_size(), 0);
+    *list.mutable_known_rows() = world.ask(list, "*").rows();
+    EXPECT_EQ(world.ask(list, "*").jobs().jobs_size(), 0);
 
     const std::vector policies{
         acl::parse_stored_policy(R"(namespace "*" { capabilities = ["list-jobs"] })").value()};

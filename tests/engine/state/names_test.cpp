@@ -9,18 +9,13 @@
 #include "engine/state/query/query.hpp"
 #include "engine/state/rules/names.hpp"
 #include "engine/state/rules/scheduler_configuration.hpp"
+#include "tests/engine/state/entries.hpp"
 #include "tests/engine/state/fixture.hpp"
 
 namespace drover::state {
 namespace {
 
 using namespace testing;
-
-schema::Entry level(std::uint32_t number) {
-    schema::Entry entry;
-    entry.mutable_change_feature_level()->set_level(number);
-    return entry;
-}
 
 schema::Entry pool(const std::string& name) {
     schema::Entry entry;
@@ -97,7 +92,7 @@ TEST(Names, below_the_level_any_name_will_do_and_exists_from_then_on) {
     world.must(registration("a", "gpu", "team"));
     world.must(node(1, "fast", false));
     EXPECT_EQ(pools(world.state), (std::vector<std::string>{"all", "default"}));
-    world.must(level(2));
+    world.must(entries::level_change(2));
     EXPECT_EQ(pools(world.state), (std::vector<std::string>{"all", "default", "fast", "gpu"}));
     EXPECT_TRUE(find_namespace(world.state.view().tables(), "team"));
     EXPECT_TRUE(world.state.view().node(node_id(1))->events_size() == 1) << "it waits for nothing";
@@ -106,7 +101,7 @@ TEST(Names, below_the_level_any_name_will_do_and_exists_from_then_on) {
 
 TEST(Names, a_job_needs_its_pool_and_its_namespace) {
     World world;
-    world.must(level(2));
+    world.must(entries::level_change(2));
     EXPECT_NE(refusal(world, registration("a", "gpu")).find("node pool \"gpu\", which does not"),
               std::string::npos);
     EXPECT_NE(refusal(world, registration("a", "all", "team")).find("namespace \"team\", which"),
@@ -119,14 +114,11 @@ TEST(Names, a_job_needs_its_pool_and_its_namespace) {
 
 TEST(Names, a_pool_goes_once_no_node_is_in_it_and_no_job_needs_it) {
     World world;
-    world.must(level(2));
+    world.must(entries::level_change(2));
     world.must(pool("gpu"));
     world.must(registration("a", "gpu"));
     EXPECT_NE(refusal(world, no_pool("gpu")).find("job \"a\""), std::string::npos);
-    schema::Entry stop;
-    stop.mutable_deregister_job()->set_namespace_("default");
-    stop.mutable_deregister_job()->set_job_id("a");
-    world.must(stop);
+    world.must(entries::job_stop("a"));
     world.must(node(1, "gpu", false));
     EXPECT_NE(refusal(world, no_pool("gpu")).find("node \"node-1\""), std::string::npos);
     world.must(node(1, "default", false));
@@ -143,7 +135,7 @@ TEST(Names, a_pool_goes_once_no_node_is_in_it_and_no_job_needs_it) {
 
 TEST(Names, a_namespace_goes_once_nothing_runs_in_it) {
     World world;
-    world.must(level(2));
+    world.must(entries::level_change(2));
     world.must(space("team"));
     world.must(space("teams"));
     world.must(registration("a", "default", "teams"));
@@ -157,11 +149,7 @@ TEST(Names, a_namespace_goes_once_nothing_runs_in_it) {
     allocation.set_namespace_("teams");
     *plan.add_placements()->add_allocations() = allocation;
     world.must(place);
-    schema::Entry purge;
-    purge.mutable_deregister_job()->set_namespace_("teams");
-    purge.mutable_deregister_job()->set_job_id("a");
-    purge.mutable_deregister_job()->set_purge(true);
-    world.must(purge);
+    world.must(entries::job_purge("a", "teams"));
     EXPECT_NE(refusal(world, no_space("teams")).find("allocations of job \"a\""),
               std::string::npos);
     world.stop(1);
@@ -171,7 +159,7 @@ TEST(Names, a_namespace_goes_once_nothing_runs_in_it) {
 
 TEST(Names, the_default_namespace_may_be_changed_and_stays) {
     World world;
-    world.must(level(2));
+    world.must(entries::level_change(2));
     schema::Entry change = space("default");
     change.mutable_change_namespace()->mutable_namespace_()->set_description("ours");
     world.must(change);
@@ -185,7 +173,7 @@ TEST(Names, the_default_namespace_may_be_changed_and_stays) {
 
 TEST(Names, a_node_brings_its_pool_along_or_waits_for_it) {
     World world;
-    world.must(level(2));
+    world.must(entries::level_change(2));
     world.must(node(1, "fast", true));
     EXPECT_TRUE(find_node_pool(world.state.view().tables(), "fast"));
     world.must(node(2, "slow", false));
@@ -196,7 +184,7 @@ TEST(Names, a_node_brings_its_pool_along_or_waits_for_it) {
 
 TEST(Names, pools_and_namespaces_outlive_a_snapshot) {
     World world;
-    world.must(level(2));
+    world.must(entries::level_change(2));
     schema::Entry described = pool("gpu");
     described.mutable_change_node_pool()->mutable_pool()->set_description("cards");
     world.must(described);
@@ -222,7 +210,7 @@ TEST(Names, a_file_from_below_the_level_brings_the_names_that_it_uses) {
     World older;
     older.must(registration("a", "gpu", "team"));
     World world;
-    world.must(level(2));
+    world.must(entries::level_change(2));
     world.must(pool("gone"));
     world.must(restoration(older.state));
     EXPECT_EQ(pools(world.state), (std::vector<std::string>{"all", "default", "gpu"}));
@@ -243,7 +231,7 @@ TEST(Names, a_state_restored_below_the_level_writes_no_tables_of_it) {
 
 TEST(Names, a_pool_decides_about_algorithm_and_memory_and_nothing_else) {
     World world;
-    world.must(level(2));
+    world.must(entries::level_change(2));
     schema::Entry change;
     auto& cluster = *change.mutable_change_scheduler_configuration()->mutable_configuration();
     cluster.set_scheduler_algorithm("binpack");
@@ -272,15 +260,9 @@ TEST(Names, a_pool_decides_about_algorithm_and_memory_and_nothing_else) {
 
 // ---- read
 
-schema::Response ask(const State& state, const schema::Query& query) {
-    schema::Response response;
-    state::query(state.view(), "default", query, response);
-    return response;
-}
-
 TEST(Names, lists_come_in_pages_both_ways) {
     World world;
-    world.must(level(2));
+    world.must(entries::level_change(2));
     for (const char* name : {"gpu", "edge", "e"}) world.must(pool(name));
     for (const bool reverse : {false, true}) {
         schema::Query query;
@@ -289,7 +271,7 @@ TEST(Names, lists_come_in_pages_both_ways) {
         query.set_reverse(reverse);
         std::vector<std::string> names;
         do {
-            const auto page = ask(world.state, query);
+            const auto page = world.ask(query);
             EXPECT_LE(page.node_pools().pools_size(), 2);
             for (const auto& one : page.node_pools().pools()) names.push_back(one.name());
             query.set_next_token(page.next_token());
@@ -300,14 +282,14 @@ TEST(Names, lists_come_in_pages_both_ways) {
     schema::Query query;
     query.mutable_list_node_pools();
     query.set_prefix("e");
-    EXPECT_EQ(ask(world.state, query).node_pools().pools_size(), 2);
+    EXPECT_EQ(world.ask(query).node_pools().pools_size(), 2);
     query.set_filter("Name != edge");
-    EXPECT_EQ(ask(world.state, query).node_pools().pools_size(), 1);
+    EXPECT_EQ(world.ask(query).node_pools().pools_size(), 1);
 }
 
 TEST(Names, a_pool_knows_its_nodes_and_who_asks_for_it) {
     World world;
-    world.must(level(2));
+    world.must(entries::level_change(2));
     world.must(node(1, "gpu", true));
     world.must(node(2, "default", true));
     world.must(registration("a", "gpu"));
@@ -316,12 +298,12 @@ TEST(Names, a_pool_knows_its_nodes_and_who_asks_for_it) {
     const auto nodes = [&](const std::string& name) {
         schema::Query query;
         query.set_node_pool_nodes(name);
-        return ask(world.state, query);
+        return world.ask(query);
     };
     const auto jobs = [&](const std::string& name) {
         schema::Query query;
         query.set_node_pool_jobs(name);
-        return ask(world.state, query);
+        return world.ask(query);
     };
     ASSERT_EQ(nodes("gpu").nodes().nodes_size(), 1);
     EXPECT_EQ(nodes("gpu").nodes().nodes(0).name(), "node-1");
@@ -333,14 +315,14 @@ TEST(Names, a_pool_knows_its_nodes_and_who_asks_for_it) {
     schema::Query one;
     one.set_node_pool_nodes("all");
     one.set_filter("Name == node-2");
-    EXPECT_EQ(ask(world.state, one).nodes().nodes_size(), 1);
+    EXPECT_EQ(world.ask(one).nodes().nodes_size(), 1);
     EXPECT_EQ(nodes("none").failure().message(), "node pool not found");
     EXPECT_EQ(jobs("none").failure().message(), "node pool not found");
 }
 
 TEST(Names, a_reader_of_one_wakes_for_that_one_alone) {
     World world;
-    world.must(level(2));
+    world.must(entries::level_change(2));
     Watchers watchers;
     const auto watch = [&](Watchers::Waiter waiter, const auto& fill) {
         schema::Query query;

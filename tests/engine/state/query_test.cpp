@@ -13,19 +13,13 @@
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/schema/request.pb.h"
+#include "tests/engine/state/entries.hpp"
 #include "tests/engine/state/fixture.hpp"
 
 namespace drover::state {
 namespace {
 
 using namespace testing;
-
-schema::Response ask(const World& world, const schema::Query& question,
-                     std::string_view namespace_ = "default") {
-    schema::Response response;
-    query(world.state.view(), namespace_, question, response);
-    return response;
-}
 
 std::vector<std::string> job_ids(const schema::Response& response) {
     std::vector<std::string> ids;
@@ -48,13 +42,13 @@ TEST(QueryJobs, ListsByNamespaceAndPrefix) {
     Jobs world;
     schema::Query list;
     list.mutable_list_jobs();
-    EXPECT_EQ(job_ids(ask(world, list)), (Ids{"api", "api/v2", "batch", "web"}));
-    EXPECT_EQ(job_ids(ask(world, list, "*")), (Ids{"api", "api/v2", "batch", "web", "web"}));
-    EXPECT_EQ(job_ids(ask(world, list, "nobody")), Ids{});
+    EXPECT_EQ(job_ids(world.ask(list)), (Ids{"api", "api/v2", "batch", "web"}));
+    EXPECT_EQ(job_ids(world.ask(list, "*")), (Ids{"api", "api/v2", "batch", "web", "web"}));
+    EXPECT_EQ(job_ids(world.ask(list, "nobody")), Ids{});
     list.set_prefix("api");
-    EXPECT_EQ(job_ids(ask(world, list)), (Ids{"api", "api/v2"}));
+    EXPECT_EQ(job_ids(world.ask(list)), (Ids{"api", "api/v2"}));
     list.set_reverse(true);
-    EXPECT_EQ(job_ids(ask(world, list)), (Ids{"api/v2", "api"}));
+    EXPECT_EQ(job_ids(world.ask(list)), (Ids{"api/v2", "api"}));
 }
 
 TEST(QueryJobs, PagesJoinToTheWholeListInBothDirections) {
@@ -64,11 +58,11 @@ TEST(QueryJobs, PagesJoinToTheWholeListInBothDirections) {
             schema::Query list;
             list.mutable_list_jobs();
             list.set_reverse(reverse);
-            Ids whole = job_ids(ask(world, list, "*"));
+            Ids whole = job_ids(world.ask(list, "*"));
             list.set_per_page(size);
             Ids joined;
             do {
-                schema::Response page = ask(world, list, "*");
+                schema::Response page = world.ask(list, "*");
                 for (const std::string& id : job_ids(page)) joined.push_back(id);
                 list.set_next_token(page.next_token());
                 ASSERT_LE(joined.size(), whole.size());
@@ -82,7 +76,7 @@ TEST(QueryJobs, AnUnknownJobIsAFailureWithAnIndexToWaitFrom) {
     Jobs world;
     schema::Query one;
     one.set_job("nothing");
-    schema::Response response = ask(world, one);
+    schema::Response response = world.ask(one);
     EXPECT_EQ(response.failure().code(), static_cast<std::uint32_t>(Errc::not_found));
     EXPECT_EQ(response.failure().message(), "job not found");
     EXPECT_EQ(response.index(), world.state.view().table_index(Table::jobs));
@@ -93,7 +87,7 @@ TEST(QueryJobs, VersionsComeNewestFirst) {
     world.register_job(make_job("web", 5));
     schema::Query versions;
     versions.set_job_versions("web");
-    schema::Response response = ask(world, versions);
+    schema::Response response = world.ask(versions);
     ASSERT_EQ(response.jobs().jobs_size(), 2);
     EXPECT_EQ(response.jobs().jobs(0).version(), 1U);
 }
@@ -106,10 +100,10 @@ TEST(Query, ListsHoldWhatIsInTheNamespace) {
     world.evaluate(other);
     schema::Query list;
     list.mutable_list_evaluations();
-    ASSERT_EQ(ask(world, list).evaluations().evaluations_size(), 1);
-    EXPECT_EQ(ask(world, list).evaluations().evaluations(0).id(), evaluation_id(1).raw());
-    EXPECT_EQ(ask(world, list, "other").evaluations().evaluations(0).id(), other.id());
-    EXPECT_EQ(ask(world, list, "*").evaluations().evaluations_size(), 2);
+    ASSERT_EQ(world.ask(list).evaluations().evaluations_size(), 1);
+    EXPECT_EQ(world.ask(list).evaluations().evaluations(0).id(), evaluation_id(1).raw());
+    EXPECT_EQ(world.ask(list, "other").evaluations().evaluations(0).id(), other.id());
+    EXPECT_EQ(world.ask(list, "*").evaluations().evaluations_size(), 2);
 }
 
 TEST(Query, ListsAreFilteredPageByPage) {
@@ -121,17 +115,17 @@ TEST(Query, ListsAreFilteredPageByPage) {
     list.mutable_list_evaluations();
     list.set_filter("JobID == \"web\" and Status == pending");
     list.set_per_page(2);
-    schema::Response first = ask(world, list);
+    schema::Response first = world.ask(list);
     EXPECT_EQ(first.evaluations().evaluations_size(), 2);
     list.set_next_token(first.next_token());
-    schema::Response last = ask(world, list);
+    schema::Response last = world.ask(list);
     ASSERT_EQ(last.evaluations().evaluations_size(), 1);
     EXPECT_EQ(last.evaluations().evaluations(0).job_id(), "web");
     EXPECT_TRUE(last.next_token().empty());
     schema::Query jobs;
     jobs.mutable_list_jobs();
     jobs.set_filter("ID matches \"^w\"");
-    const schema::Response found = ask(world, jobs);
+    const schema::Response found = world.ask(jobs);
     for (const auto& job : found.jobs().jobs()) EXPECT_TRUE(job.id().starts_with("w"));
     EXPECT_FALSE(found.jobs().jobs().empty());
 }
@@ -141,12 +135,12 @@ TEST(Query, AFilterThatCannotBeAnsweredIsRefusedNotIgnored) {
     schema::Query list;
     list.mutable_list_jobs();
     list.set_filter("Colour == red");
-    EXPECT_EQ(ask(world, list).failure().code(),
+    EXPECT_EQ(world.ask(list).failure().code(),
               static_cast<std::uint32_t>(Errc::invalid_argument));
     schema::Query one;
     one.set_job("web");
     one.set_filter("ID == web");
-    EXPECT_EQ(ask(world, one).failure().code(), static_cast<std::uint32_t>(Errc::unsupported));
+    EXPECT_EQ(world.ask(one).failure().code(), static_cast<std::uint32_t>(Errc::unsupported));
 }
 
 struct Placed : World {
@@ -162,7 +156,7 @@ TEST(QueryAllocations, ListsComeWithTheDistinctJobs) {
     Placed world;
     schema::Query below;
     below.mutable_job_allocations()->set_job_id("a");
-    schema::Response response = ask(world, below);
+    schema::Response response = world.ask(below);
     EXPECT_EQ(response.allocations().allocations_size(), 40);
     EXPECT_EQ(response.allocations().jobs_size(), 1);
     EXPECT_FALSE(response.allocations().allocations(0).has_job());
@@ -173,7 +167,7 @@ TEST(QueryAllocations, OneAllocationEmbedsItsJob) {
     Placed world;
     schema::Query one;
     one.set_allocation(allocation_id(3).raw());
-    EXPECT_EQ(ask(world, one).allocation().job().id(), "a");
+    EXPECT_EQ(world.ask(one).allocation().job().id(), "a");
 }
 
 // They are stored without their texts (engine/schema/objects/task_events.hpp).
@@ -188,8 +182,8 @@ TEST(QueryAllocations, EventsOfTasksAreShownWithTheirTexts) {
     schema::Query one, list;
     one.set_allocation(allocation_id(3).raw());
     list.mutable_job_allocations()->set_job_id("a");
-    std::vector<schema::Allocation> answers{ask(world, one).allocation()};
-    const schema::Response response = ask(world, list);
+    std::vector<schema::Allocation> answers{world.ask(one).allocation()};
+    const schema::Response response = world.ask(list);
     for (const auto& listed : response.allocations().allocations()) {
         if (listed.id() == one.allocation()) answers.push_back(listed);
     }
@@ -207,7 +201,7 @@ TEST(QueryAllocations, PrefixesOfTheTextFormFindThem) {
     list.mutable_list_allocations();
     for (std::size_t length : {8U, 13U, 36U}) {
         list.set_prefix(text.substr(0, length));
-        schema::Response response = ask(world, list);
+        schema::Response response = world.ask(list);
         ASSERT_EQ(response.allocations().allocations_size(), 1) << list.prefix();
         EXPECT_EQ(response.allocations().allocations(0).id(), allocation_id(7).raw());
     }
@@ -215,7 +209,7 @@ TEST(QueryAllocations, PrefixesOfTheTextFormFindThem) {
     list.set_per_page(7);
     int seen = 0;
     do {
-        schema::Response page = ask(world, list);
+        schema::Response page = world.ask(list);
         seen += page.allocations().allocations_size();
         list.set_next_token(page.next_token());
     } while (!list.next_token().empty());
@@ -255,7 +249,7 @@ TEST(QueryAllocations, ListsByAPrefixAreInTheOrderOfTheTextPageByPage) {
             list.set_per_page(4);
             std::vector<std::string> shown;
             do {
-                const schema::Response page = ask(world, list);
+                const schema::Response page = world.ask(list);
                 EXPECT_LE(page.allocations().allocations_size(), 4);
                 for (const auto& row : page.allocations().allocations()) {
                     shown.push_back(to_uuid(row.id()).text());
@@ -269,50 +263,44 @@ TEST(QueryAllocations, ListsByAPrefixAreInTheOrderOfTheTextPageByPage) {
 
 TEST(QueryAllocations, AnEarlierJobOfTheSameNameIsShownOnlyOnRequest) {
     Placed world;
-    schema::Entry purge;
-    purge.mutable_deregister_job()->set_namespace_("default");
-    purge.mutable_deregister_job()->set_job_id("a");
-    purge.mutable_deregister_job()->set_purge(true);
-    world.must(purge);
+    world.must(entries::job_purge("a"));
     world.register_job(make_job("a"));
     schema::Query below;
     below.mutable_job_allocations()->set_job_id("a");
-    EXPECT_EQ(ask(world, below).allocations().allocations_size(), 0);
+    EXPECT_EQ(world.ask(below).allocations().allocations_size(), 0);
     below.mutable_job_allocations()->set_all(true);
-    EXPECT_EQ(ask(world, below).allocations().allocations_size(), 40);
+    EXPECT_EQ(world.ask(below).allocations().allocations_size(), 40);
 }
 
 TEST(QueryNodeWork, MovesWithTheServersWishesAndNotWithTheClientsReports) {
     Placed world;
     schema::Query work;
     work.mutable_node_work()->set_node_id(node_id(1).raw());
-    std::uint64_t before = ask(world, work).index();
-    EXPECT_EQ(ask(world, work).allocations().allocations_size(), 20);
+    std::uint64_t before = world.ask(work).index();
+    EXPECT_EQ(world.ask(work).allocations().allocations_size(), 20);
     world.report(2, "running");
-    EXPECT_EQ(ask(world, work).index(), before);
+    EXPECT_EQ(world.ask(work).index(), before);
     world.stop(2);
-    EXPECT_EQ(ask(world, work).index(), world.state.applied_index());
+    EXPECT_EQ(world.ask(work).index(), world.state.applied_index());
     work.mutable_node_work()->set_node_id(node_id(9).raw());
-    EXPECT_EQ(ask(world, work).failure().message(), "node not found");
+    EXPECT_EQ(world.ask(work).failure().message(), "node not found");
 }
 
 TEST(QueryNodeWork, TellsThoseWhoKnowTheRestOfChangesOnly) {
     Placed world;
     schema::Query work;
     work.mutable_node_work()->set_node_id(node_id(1).raw());
-    work.mutable_node_work()->set_known_index(ask(world, work).index());
-    EXPECT_EQ(ask(world, work).allocations().allocations_size(), 20) << "not before level 2";
-    schema::Entry level;
-    level.mutable_change_feature_level()->set_level(2);
-    world.must(level);
-    schema::Response news = ask(world, work);
+    work.mutable_node_work()->set_known_index(world.ask(work).index());
+    EXPECT_EQ(world.ask(work).allocations().allocations_size(), 20) << "not before level 2";
+    world.must(entries::level_change(2));
+    schema::Response news = world.ask(work);
     EXPECT_EQ(news.allocations().allocations_size(), 0);
     EXPECT_TRUE(news.allocations().changes_only());
     EXPECT_EQ(news.allocations().total(), 20U);
     world.report(2, "running");
-    EXPECT_EQ(ask(world, work).allocations().allocations_size(), 0) << "it said so itself";
+    EXPECT_EQ(world.ask(work).allocations().allocations_size(), 0) << "it said so itself";
     world.stop(2);
-    news = ask(world, work);
+    news = world.ask(work);
     ASSERT_EQ(news.allocations().allocations_size(), 1);
     EXPECT_EQ(news.allocations().allocations(0).id(), allocation_id(2).raw());
     EXPECT_EQ(news.allocations().jobs_size(), 1);
@@ -323,7 +311,7 @@ TEST(Query, WhatIsNotInTheStateIsNotAnsweredHere) {
     World world;
     schema::Query question;
     question.mutable_leader();
-    EXPECT_EQ(ask(world, question).failure().code(), static_cast<std::uint32_t>(Errc::unsupported));
+    EXPECT_EQ(world.ask(question).failure().code(), static_cast<std::uint32_t>(Errc::unsupported));
 }
 
 TEST(Watch, AWriteWakesOnlyTheReadersItConcerns) {
@@ -339,10 +327,7 @@ TEST(Watch, AWriteWakesOnlyTheReadersItConcerns) {
     for (std::size_t i = 0; i < questions.size(); ++i) {
         watchers.add(i, watch_keys("default", questions[i]));
     }
-    schema::Entry report;
-    auto& allocation = *report.mutable_update_allocations()->add_allocations();
-    allocation.set_id(allocation_id(2).raw());
-    allocation.set_client_status("running");
+    const schema::Entry report = entries::client_report(allocation_id(2), "running");
     world.apply(report);  // also the node's first report
     ApplyResult result = world.apply(report);
     EXPECT_EQ(watchers.woken(result.changes), (std::vector<std::uint64_t>{3, 4}));

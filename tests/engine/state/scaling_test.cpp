@@ -6,6 +6,7 @@
 #include "engine/schema/request.pb.h"
 #include "engine/state/query/query.hpp"
 #include "engine/state/query/scale_status.hpp"
+#include "tests/engine/state/entries.hpp"
 #include "tests/engine/state/fixture.hpp"
 
 namespace drover::state {
@@ -37,17 +38,7 @@ struct Scaled : World {
         must(entry);
     }
     void deregister(bool purge) {
-        schema::Entry entry;
-        entry.mutable_deregister_job()->set_namespace_("default");
-        entry.mutable_deregister_job()->set_job_id("a");
-        entry.mutable_deregister_job()->set_purge(purge);
-        must(entry);
-    }
-    [[nodiscard]] schema::Response ask(const schema::Query& question,
-                                       std::string_view namespace_ = "default") const {
-        schema::Response response;
-        query(state.view(), namespace_, question, response);
-        return response;
+        must(purge ? entries::job_purge("a") : entries::job_stop("a"));
     }
     [[nodiscard]] schema::GroupScaleStatus group() const {
         return scale_status(state.view(), *state.view().job(job_key("a"))).task_groups(0);

@@ -8,6 +8,7 @@
 
 #include "engine/schema/request.pb.h"
 #include "engine/state/query/query.hpp"
+#include "tests/engine/state/entries.hpp"
 #include "tests/engine/state/fixture.hpp"
 #include "tests/engine/state/random_entries.hpp"
 
@@ -118,9 +119,7 @@ TEST(Wake, every_kind_of_entry_is_tried) {
 
 TEST(Wake, tagging_an_older_version_wakes_the_versions_query) {
     World world;
-    schema::Entry level;
-    level.mutable_change_feature_level()->set_level(2);
-    world.apply(level);
+    world.apply(entries::level_change(2));
     world.register_job(make_job("a", 1));
     world.register_job(make_job("a", 2));
     schema::Query versions;

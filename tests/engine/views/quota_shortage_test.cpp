@@ -2,6 +2,7 @@
 #include "engine/views/waits/quota_shortage.hpp"
 
 #include "engine/state/features.hpp"
+#include "tests/engine/state/entries.hpp"
 #include "tests/engine/views/fixture.hpp"
 
 namespace drover::views::testing {
@@ -10,9 +11,7 @@ namespace {
 class QuotaShortageTest : public ::testing::Test {
 protected:
     void SetUp() override {
-        schema::Entry level;
-        level.mutable_change_feature_level()->set_level(state::newest_level);
-        world_.must(level);
+        world_.must(entries::level_change(state::newest_level));
         world_.register_node(1);
         limits_.set_memory_mb(150);
         write_quota();

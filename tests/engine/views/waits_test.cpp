@@ -2,6 +2,7 @@
 // `remedy` test that no wait is missing, and that its command ends it.
 #include "engine/state/features.hpp"
 #include "engine/views/waits/remedies.hpp"
+#include "tests/engine/state/entries.hpp"
 #include "tests/engine/views/fixture.hpp"
 
 namespace drover::views::testing {
@@ -115,11 +116,7 @@ TEST_F(Waits, TheStopOfAPurgedJobIsStillListed) {
     register_shop(1);
     run(1, 0);
     world().stop(1);
-    schema::Entry entry;
-    entry.mutable_deregister_job()->set_namespace_("default");
-    entry.mutable_deregister_job()->set_job_id("shop");
-    entry.mutable_deregister_job()->set_purge(true);
-    world().must(entry);
+    world().must(entries::job_purge("shop"));
     EXPECT_EQ(column(waits(), "Rows", "Subject"), Lines{"the stop of shop.web[0]"});
 }
 
@@ -140,9 +137,7 @@ TEST_F(Waits, ADrainNamesTheInstanceThatHasFailedOnAnotherNode) {
 }
 
 TEST_F(Waits, AJobIsDownSinceItsLastInstanceStoppedServing) {
-    schema::Entry entry;
-    entry.mutable_change_feature_level()->set_level(state::serving_level);
-    world().must(entry);
+    world().must(entries::level_change(state::serving_level));
     register_shop(2);
     for (const std::uint32_t number : {1U, 2U}) {
         place(number, static_cast<int>(number) - 1);
