@@ -70,7 +70,14 @@ public:
         client->step(now, wall, inputs, effects);
         int writes = 0;
         for (const auto& effect : effects) {
-            std::visit([this, &writes](const auto& one) { carry_out(one, writes); }, effect);
+            writes += std::holds_alternative<WriteState>(effect) ? 1 : 0;
+            const auto* const stop = std::get_if<StopTask>(&effect);
+            if (stop != nullptr && stop->handle == TaskHandle{}) {
+                given_up.push_back(stop->key);
+                continue;
+            }
+            log.push_back(effect);
+            std::visit([this](const auto& one) { carry_out(one); }, effect);
         }
         EXPECT_LE(writes, 1) << "a step asks for at most one write";
     }
@@ -329,8 +336,7 @@ private:
         respond(ticket, std::move(response));
     }
 
-    void carry_out(const SendRequest& effect, int&) {
-        log.emplace_back(effect);
+    void carry_out(const SendRequest& effect) {
         const auto& request = *effect.request;
         EXPECT_EQ(request.request_id().size(), 16U);
         EXPECT_EQ(request.authentication().node_secret(), "secret");
@@ -416,15 +422,12 @@ private:
         respond(ticket, {});
     }
 
-    void carry_out(const WriteState& effect, int& writes) {
-        log.emplace_back(effect);
-        ++writes;
+    void carry_out(const WriteState& effect) {
         EXPECT_FALSE(written) << "no two writes are ever in flight";
         written = effect;
         if (disk != Disk::holds) finish_write(disk == Disk::answers);
     }
-    void carry_out(const FetchData& effect, int&) {
-        log.emplace_back(effect);
+    void carry_out(const FetchData& effect) {
         for (const auto& [place, key] : processes) {
             EXPECT_NE(place.first, effect.allocation) << "its tasks have begun";
         }
@@ -437,12 +440,10 @@ private:
                                                   transfer == Transfer::refused});
         }
     }
-    void carry_out(const AbandonData& effect, int&) {
-        log.emplace_back(effect);
+    void carry_out(const AbandonData& effect) {
         fetching.erase(effect.allocation);  // or the answer is on its way
     }
-    void carry_out(const PrepareGround& effect, int&) {
-        log.emplace_back(effect);
+    void carry_out(const PrepareGround& effect) {
         EXPECT_FALSE(fetching.contains(effect.allocation)) << "half of its data are here";
         EXPECT_TRUE(durable.contains(records::allocation_key(effect.allocation)));
         if (directories_fail) {
@@ -467,23 +468,20 @@ private:
         status->set_address(made.first->second);
         happened.emplace_back(GroundPrepared{effect.allocation, std::move(status)});
     }
-    void carry_out(const EndNetwork& effect, int&) {
-        log.emplace_back(effect);
+    void carry_out(const EndNetwork& effect) {
         for (const auto& [place, key] : processes) {
             EXPECT_NE(place.first, effect.allocation) << "a task still runs in the network";
         }
         networks.erase(effect.allocation);
     }
-    void carry_out(const DestroyGround& effect, int&) {
-        log.emplace_back(effect);
+    void carry_out(const DestroyGround& effect) {
         networks.erase(effect.allocation);
         for (const auto& [place, key] : processes) {
             EXPECT_NE(place.first, effect.allocation) << "a task still runs in the directory";
         }
         directories.erase(effect.allocation);
     }
-    void carry_out(const StartTask& effect, int&) {
-        log.emplace_back(effect);
+    void carry_out(const StartTask& effect) {
         const TaskKey& key = effect.key;
         EXPECT_TRUE(directories.contains(key.allocation)) << "started without its directory";
         schema::ClientTaskRecord record;
@@ -519,8 +517,7 @@ private:
             happened.emplace_back(TaskStartFailed{key, "unknown key in config", false});
         }
     }
-    void carry_out(const RecoverTask& effect, int&) {
-        log.emplace_back(effect);
+    void carry_out(const RecoverTask& effect) {
         EXPECT_EQ(effect.handle, handle_of(effect.key));
         if (recovers_late) return;
         const auto running = processes.find({effect.key.allocation, effect.key.task});
@@ -532,12 +529,7 @@ private:
             happened.emplace_back(TaskRecoveryFailed{effect.key, "no such process"});
         }
     }
-    void carry_out(const StopTask& effect, int&) {
-        if (effect.handle == TaskHandle{}) {
-            given_up.push_back(effect.key);
-            return;
-        }
-        log.emplace_back(effect);
+    void carry_out(const StopTask& effect) {
         EXPECT_EQ(effect.handle, handle_of(effect.key));
         asked_to_stop.insert(effect.key);
         const auto running = processes.find({effect.key.allocation, effect.key.task});
@@ -545,36 +537,25 @@ private:
             exit_key(effect.key, {.exit_code = 130, .signal = 2});
         }
     }
-    void carry_out(const DestroyTask& effect, int&) {
-        log.emplace_back(effect);
+    void carry_out(const DestroyTask& effect) {
         EXPECT_EQ(effect.handle, handle_of(effect.key));
         const auto running = processes.find({effect.key.allocation, effect.key.task});
         EXPECT_TRUE(running == processes.end() || running->second != effect.key)
             << "a running task was given up";
         ended.erase(effect.key);
     }
-    void carry_out(const SignalTasks& effect, int&) {
-        log.emplace_back(effect);
+    void carry_out(const SignalTasks& effect) {
         for (const auto& [key, handle] : effect.tasks) EXPECT_EQ(handle, handle_of(key));
     }
-    void carry_out(const RunScripts& effect, int&) {
-        log.emplace_back(effect);
+    void carry_out(const RunScripts& effect) {
         EXPECT_EQ(effect.handle, handle_of(effect.key));
     }
-    void carry_out(const RunProbe& effect, int&) {
-        log.emplace_back(effect);
+    void carry_out(const RunProbe& effect) {
         if (probes) happened.emplace_back(ProbeEnded{effect.key, {*probes}});
     }
-    void carry_out(const AnnounceServices& effect, int&) { log.emplace_back(effect); }
-    // A test that enables Config::runs_setup_steps answers these three itself.
-    void carry_out(const RunSetupStep& effect, int&) { log.emplace_back(effect); }
-    void carry_out(const CancelSetup& effect, int&) { log.emplace_back(effect); }
-    void carry_out(const RunVolumePlugin& effect, int&) { log.emplace_back(effect); }
-    void carry_out(const CallCsiPlugin& effect, int&) { log.emplace_back(effect); }
-    void carry_out(const SupervisePlugin& effect, int&) { log.emplace_back(effect); }
-    void carry_out(const FetchIdentity& effect, int&) { log.emplace_back(effect); }
-    void carry_out(const Answer& effect, int&) { log.emplace_back(effect); }
-    void carry_out(const Report& effect, int&) { log.emplace_back(effect); }
+    // Every other effect is only logged. A test that needs an answer gives it itself.
+    template <class Other>
+    void carry_out(const Other&) {}
 };
 
 }  // namespace drover::client

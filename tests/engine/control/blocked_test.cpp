@@ -155,14 +155,6 @@ schema::Job sized_job(const std::string& id, int count, int cpu) {
     return job;
 }
 
-schema::Entry registration(schema::Job job, Led& led) {
-    schema::Entry entry;
-    auto& body = *entry.mutable_register_job();
-    *body.mutable_evaluation() = new_evaluation({Led::start, led.ids()}, job, "job-register");
-    *body.mutable_job() = std::move(job);
-    return entry;
-}
-
 std::size_t live_count(const Led& led) {
     std::size_t live = 0;
     const auto view = led.view();
@@ -174,12 +166,12 @@ TEST(Unblocking, as_many_plans_are_made_as_there_is_room_for) {
     Harness harness;
     harness.add_nodes(2);
     Led led{harness.view()};
-    led.apply(registration(sized_job("full", 8, 1000), led));
+    led.apply(led.registration(sized_job("full", 8, 1000)));
     led.settle();
     for (int i = 0; i < 100; ++i) {
         auto job = sized_job("waits-" + std::to_string(i), 1, 250);
         job.set_priority(i == 70 ? 60 : 50);
-        led.apply(registration(std::move(job), led));
+        led.apply(led.registration(std::move(job)));
     }
     led.settle();
     ASSERT_EQ(live_count(led), 8U);
@@ -201,19 +193,14 @@ TEST(Unblocking, room_that_was_offered_in_vain_is_offered_to_the_others) {
     harness.add_nodes(1);
     Led led{harness.view()};
     auto full = sized_job("full", 1, 4000);
-    *group_of(full).add_networks()->add_reserved_ports() = [] {
-        schema::Port port;
-        port.set_label("http");
-        port.set_value(8080);
-        return port;
-    }();
-    led.apply(registration(std::move(full), led));
+    add_static_port(full, "http", 8080);
+    led.apply(led.registration(std::move(full)));
     for (int i = 0; i < 40; ++i) {
         auto job = sized_job("picky-" + std::to_string(i), 1, 4000);
         add_constraint(job, "${node.unique.name}", "=", "another");
-        led.apply(registration(std::move(job), led));
+        led.apply(led.registration(std::move(job)));
     }
-    led.apply(registration(sized_job("last", 1, 4000), led));
+    led.apply(led.registration(sized_job("last", 1, 4000)));
     led.settle();
     const auto view = led.view();
     led.apply(ending(**view.allocations_of({"default", "full"}).begin()));
@@ -225,9 +212,9 @@ TEST(Unblocking, new_leader_wakes_what_the_one_before_had_woken) {
     Harness harness;
     harness.add_nodes(1);
     Led led{harness.view()};
-    led.apply(registration(sized_job("full", 1, 4000), led));
+    led.apply(led.registration(sized_job("full", 1, 4000)));
     led.settle();
-    led.apply(registration(sized_job("waits", 1, 4000), led));
+    led.apply(led.registration(sized_job("waits", 1, 4000)));
     led.settle();
     const auto view = led.view();
     led.apply(ending(**view.allocations_of({"default", "full"}).begin()));
@@ -253,9 +240,7 @@ schema::Job random_job(int number, Prng& prng) {
     if (prng.chance(1, 4)) add_constraint(job, "", "distinct_hosts", "true");
     if (prng.chance(1, 4)) add_constraint(job, "${meta.rack}", "distinct_property", "");
     if (prng.chance(1, 5)) {
-        auto& port = *group_of(job).add_networks()->add_reserved_ports();
-        port.set_label("http");
-        port.set_value(8080);
+        add_static_port(job, "http", 8080);
     }
     return job;
 }
@@ -280,7 +265,7 @@ schema::Entry random_entry(Led& led, int number, Prng& prng) {
         case 3:
             return random_end(led, prng);
         default:
-            return registration(random_job(number % 12, prng), led);
+            return led.registration(random_job(number % 12, prng));
     }
 }
 

@@ -18,9 +18,7 @@ schema::Job job_with_cpu(int cpu) {
 
 void deploy_first_version(Harness& harness) {
     harness.add_nodes(3);
-    harness.run(job_with_cpu(500));
-    harness.make_healthy("shop");
-    harness.evaluate("shop");
+    harness.deploy(job_with_cpu(500));
 }
 
 state::AllocationPtr instance(const Harness& harness, int index) {

@@ -6,6 +6,7 @@
 
 #include "engine/control/leader/leader.hpp"
 #include "engine/scheduler/plan.hpp"
+#include "tests/engine/control/led.hpp"
 #include "tests/engine/scheduler/harness.hpp"
 
 namespace drover::control {
@@ -203,39 +204,29 @@ TEST(LeaderLanes, plans_that_come_back_together_do_not_fill_a_node_twice) {
     harness.apply(std::move(asked));
     Config config;
     config.nodes_per_lane = 1;
-    state::State state = state::State::fork(harness.view());
-    const Moment moment{Instant{}, harness.wall};
-    Leader leader{config, state::StateConfig{}, Prng{1}, state.view(), moment};
-    leader.offer({first});
-    const Orders own = leader.work(state.view(), moment);
+    testing::Led led{harness.view(), config};
+    led.leader().offer({first});
+    const Orders own = led.work();
     ASSERT_TRUE(own.plan);
-    EXPECT_FALSE(leader.work(state.view(), moment).plan) << "one node is no room for two lanes";
+    EXPECT_FALSE(led.work().plan) << "one node is no room for two lanes";
 
     schema::Entry tiny;
     auto& node = *tiny.mutable_register_node()->mutable_node();
     node = make_node(2);
     node.mutable_node_resources()->mutable_cpu()->set_cpu_shares(1);
-    const auto apply = [&](const EntryPtr& entry) {
-        const std::uint64_t index = state.view().applied_index() + 1;
-        leader.proposed(index, entry);
-        const auto result = state.apply(index, *entry);
-        ASSERT_EQ(result.outcome, state::Applied::done) << result.error.message;
-        leader.applied(index, *entry, result, state.view(), moment);
-    };
-    apply(std::make_shared<const schema::Entry>(std::move(tiny)));
-    const Orders other = leader.work(state.view(), moment);
+    led.apply(std::move(tiny));
+    const Orders other = led.work();
     ASSERT_TRUE(other.plan);
     for (const Orders* orders : {&own, &other}) {
         PlanWanted wanted = *orders->plan;
         wanted.nodes = {};
-        leader.plan_computed(wanted.work,
-                             std::make_shared<const schema::SchedulerOutput>(plan_of(wanted)));
+        led.compute(wanted);
     }
-    for (Orders orders = leader.work(state.view(), moment); !orders.proposals.empty();
-         orders = leader.work(state.view(), moment)) {
-        for (const EntryPtr& entry : orders.proposals) apply(entry);
+    for (Orders orders = led.work(); !orders.proposals.empty();
+         orders = led.work()) {
+        for (const EntryPtr& entry : orders.proposals) led.apply_shared(entry);
     }
-    EXPECT_EQ(state.view().usage(node_id(1)).allocations, 5);
+    EXPECT_EQ(led.view().usage(node_id(1)).allocations, 5);
 }
 
 }  // namespace

@@ -14,8 +14,6 @@ namespace {
 
 using namespace scheduler::testing;
 
-constexpr Duration hour = std::chrono::hours{1};
-
 schema::Job awaited_job() {
     auto job = make_job("api", 1);
     group_of(job).mutable_disconnect()->set_lost_after(hour.count());

@@ -149,9 +149,7 @@ TEST_P(PlanCheck, room_that_another_plan_took_is_gone) {
 TEST_P(PlanCheck, a_port_that_another_plan_took_is_gone) {
     const auto with_port = [](const char* id, int count) {
         auto job = make_job(id, count);
-        auto& port = *group_of(job).add_networks()->add_reserved_ports();
-        port.set_label("http");
-        port.set_value(8080);
+        add_static_port(job, "http", 8080);
         return job;
     };
     const auto plan = planned(with_port("web", 2));

@@ -31,11 +31,7 @@ schema::Job job_of(const std::string& id, int count, std::int64_t mhz) {
 }
 
 void register_job(Led& led, schema::Job job) {
-    schema::Entry entry;
-    auto& body = *entry.mutable_register_job();
-    *body.mutable_evaluation() = new_evaluation({Led::start, led.ids()}, job, "job-register");
-    *body.mutable_job() = std::move(job);
-    led.apply(std::move(entry));
+    led.apply(led.registration(std::move(job)));
     led.settle();
 }
 

@@ -48,9 +48,7 @@ TEST(RebalancePlan, constraints_and_ports_hold_at_the_target) {
     EXPECT_EQ(moves_with("${node.unique.name}", "!=", "4"), 0);
     EXPECT_EQ(moves_with("${node.datacenter}", "=", "zone-0"), 0);
     const auto with_port = [](schema::Job& job) {
-        auto& port = *group_of(job).add_networks()->add_reserved_ports();
-        port.set_label("http");
-        port.set_value(80);
+        add_static_port(job, "http", 80);
     };
     EXPECT_EQ(spread_plan(with_port).moves_size(), 1);
 }
@@ -67,11 +65,7 @@ TEST(RebalancePlan, targets_get_their_percentages) {
 TEST(RebalancePlan, an_affinity_draws_allocations_until_crowding_outweighs_it) {
     const schema::Rebalance plan = spread_plan([](schema::Job& job) {
         job.clear_spreads();
-        auto& affinity = *job.add_affinities();
-        affinity.set_l_target("${node.datacenter}");
-        affinity.set_operand("=");
-        affinity.set_r_target("zone-1");
-        affinity.set_weight(50);
+        add_affinity(job, "${node.datacenter}", "zone-1", 50);
     });
     ASSERT_EQ(plan.moves_size(), 3);
     EXPECT_EQ(plan.moves(0).gain(), "affinity 0 -> 100 %");

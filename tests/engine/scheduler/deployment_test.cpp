@@ -18,13 +18,6 @@ state::DeploymentPtr latest(const Harness& harness) {
     return harness.view().latest_deployment({"default", "api"});
 }
 
-std::size_t of_version(const Harness& harness, std::uint64_t version) {
-    const auto live = harness.live("api");
-    return static_cast<std::size_t>(std::count_if(live.begin(), live.end(), [&](const auto& row) {
-        return row->body.job_version() == version;
-    }));
-}
-
 TEST(Deployment, is_created_with_the_first_version_and_ends_when_all_are_healthy) {
     Harness harness;
     harness.add_nodes(2);
@@ -58,17 +51,15 @@ TEST(Deployment, jobs_without_an_update_block_and_batch_jobs_have_none) {
 TEST(Deployment, replaces_no_more_at_once_than_it_may) {
     Harness harness;
     harness.add_nodes(4);
-    harness.run(version(1, 4, 2));
-    harness.make_healthy("api");
-    harness.evaluate("api");
+    harness.deploy(version(1, 4, 2));
     const auto first = harness.run(version(2, 4, 2));
     EXPECT_EQ(desired(first).destructive_update(), 2U);
     EXPECT_EQ(desired(first).ignore(), 2U);
-    EXPECT_EQ(of_version(harness, 1), 2U);
+    EXPECT_EQ(harness.live_of_version("api", 1), 2U);
     EXPECT_EQ(harness.evaluate("api").plan().placements_size(), 0) << "none of them is healthy yet";
     harness.make_healthy("api");
     harness.evaluate("api");
-    EXPECT_EQ(of_version(harness, 1), 4U);
+    EXPECT_EQ(harness.live_of_version("api", 1), 4U);
     harness.make_healthy("api");
     harness.evaluate("api");
     EXPECT_EQ(latest(harness)->status(), "successful");
@@ -77,9 +68,7 @@ TEST(Deployment, replaces_no_more_at_once_than_it_may) {
 TEST(Deployment, an_unhealthy_allocation_halts_the_update) {
     Harness harness;
     harness.add_nodes(3);
-    harness.run(version(1, 3, 1));
-    harness.make_healthy("api");
-    harness.evaluate("api");
+    harness.deploy(version(1, 3, 1));
     harness.run(version(2, 3, 1));
     for (const auto& row : harness.live("api")) {
         if (row->body.job_version() != 1) continue;
@@ -88,7 +77,7 @@ TEST(Deployment, an_unhealthy_allocation_halts_the_update) {
         });
     }
     EXPECT_EQ(desired(harness.evaluate("api")).destructive_update(), 0U);
-    EXPECT_EQ(of_version(harness, 1), 1U);
+    EXPECT_EQ(harness.live_of_version("api", 1), 1U);
 }
 
 TEST(Deployment, is_cancelled_by_a_newer_version_and_by_stopping_the_job) {
@@ -118,16 +107,14 @@ TEST(Deployment, a_halted_one_still_makes_good_what_was_lost) {
 TEST(Canary, is_placed_beside_what_runs_and_nothing_is_replaced_before_its_promotion) {
     Harness harness;
     harness.add_nodes(4);
-    harness.run(version(1, 3, 1));
-    harness.make_healthy("api");
-    harness.evaluate("api");
+    harness.deploy(version(1, 3, 1));
     const auto output = harness.run(version(2, 3, 1, 1));
     EXPECT_EQ(desired(output).canary(), 1U);
     EXPECT_EQ(desired(output).destructive_update(), 0U);
     EXPECT_EQ(output.plan().deployment().status_description(),
               "Deployment is running but requires manual promotion");
-    EXPECT_EQ(of_version(harness, 0), 3U);
-    EXPECT_EQ(of_version(harness, 1), 1U);
+    EXPECT_EQ(harness.live_of_version("api", 0), 3U);
+    EXPECT_EQ(harness.live_of_version("api", 1), 1U);
     EXPECT_EQ(latest(harness)->task_groups(0).placed_canaries_size(), 1);
     EXPECT_EQ(latest(harness)->task_groups(0).desired_canaries(), 1);
     EXPECT_EQ(harness.evaluate("api").plan().placements_size(), 0);
@@ -139,24 +126,20 @@ TEST(Canary, is_placed_beside_what_runs_and_nothing_is_replaced_before_its_promo
 TEST(Canary, that_must_leave_its_node_is_placed_anew_even_while_everything_older_leaves) {
     Harness harness;
     harness.add_nodes(4);
-    harness.run(version(1, 3, 1));
-    harness.make_healthy("api");
-    harness.evaluate("api");
+    harness.deploy(version(1, 3, 1));
     harness.run(version(2, 3, 1, 1));
     for (const auto& row : harness.live("api")) {
         harness.transition(row, [](auto& one) { one.set_migrate(true); });
     }
     const auto output = harness.evaluate("api");
     EXPECT_EQ(desired(output).canary(), 1U);
-    EXPECT_EQ(of_version(harness, 1), 1U);
+    EXPECT_EQ(harness.live_of_version("api", 1), 1U);
 }
 
 TEST(Canary, after_its_promotion_takes_the_place_of_its_namesake) {
     Harness harness;
     harness.add_nodes(4);
-    harness.run(version(1, 3, 1));
-    harness.make_healthy("api");
-    harness.evaluate("api");
+    harness.deploy(version(1, 3, 1));
     harness.run(version(2, 3, 1, 1));
     harness.make_healthy("api");
     harness.promote("api");
@@ -165,7 +148,7 @@ TEST(Canary, after_its_promotion_takes_the_place_of_its_namesake) {
         EXPECT_LE(harness.live("api").size(), 4U);
         harness.make_healthy("api");
     }
-    EXPECT_EQ(of_version(harness, 1), 3U);
+    EXPECT_EQ(harness.live_of_version("api", 1), 3U);
     EXPECT_EQ(harness.live("api").size(), 3U);
     EXPECT_EQ(latest(harness)->status(), "successful");
 }
@@ -173,9 +156,7 @@ TEST(Canary, after_its_promotion_takes_the_place_of_its_namesake) {
 TEST(Canary, as_many_as_the_count_take_over_all_at_once) {
     Harness harness;
     harness.add_nodes(4);
-    harness.run(version(1, 3, 3));
-    harness.make_healthy("api");
-    harness.evaluate("api");
+    harness.deploy(version(1, 3, 3));
     harness.run(version(2, 3, 3, 3));
     harness.make_healthy("api");
     EXPECT_EQ(harness.live("api").size(), 6U);
@@ -183,30 +164,26 @@ TEST(Canary, as_many_as_the_count_take_over_all_at_once) {
     const auto output = harness.evaluate("api");
     EXPECT_EQ(output.plan().placements_size(), 0);
     EXPECT_FALSE(output.plan().has_deployment()) << "the rollout is over: none follows it";
-    EXPECT_EQ(of_version(harness, 0), 0U);
-    EXPECT_EQ(of_version(harness, 1), 3U);
+    EXPECT_EQ(harness.live_of_version("api", 0), 0U);
+    EXPECT_EQ(harness.live_of_version("api", 1), 3U);
     EXPECT_EQ(latest(harness)->status(), "successful");
 }
 
 TEST(Canary, is_stopped_when_a_newer_version_comes) {
     Harness harness;
     harness.add_nodes(4);
-    harness.run(version(1, 2, 1));
-    harness.make_healthy("api");
-    harness.evaluate("api");
+    harness.deploy(version(1, 2, 1));
     harness.run(version(2, 2, 1, 1));
     harness.run(version(3, 2, 1, 1));
-    EXPECT_EQ(of_version(harness, 0), 2U);
-    EXPECT_EQ(of_version(harness, 1), 0U);
-    EXPECT_EQ(of_version(harness, 2), 1U);
+    EXPECT_EQ(harness.live_of_version("api", 0), 2U);
+    EXPECT_EQ(harness.live_of_version("api", 1), 0U);
+    EXPECT_EQ(harness.live_of_version("api", 2), 1U);
 }
 
 TEST(Canary, what_is_lost_meanwhile_is_placed_in_the_proven_version) {
     Harness harness;
     harness.add_nodes(4);
-    harness.run(version(1, 3, 1));
-    harness.make_healthy("api");
-    harness.evaluate("api");
+    harness.deploy(version(1, 3, 1));
     harness.run(version(2, 3, 1, 1));
     const auto victims = harness.live("api");
     for (const auto& row : victims) {
@@ -219,8 +196,8 @@ TEST(Canary, what_is_lost_meanwhile_is_placed_in_the_proven_version) {
         break;
     }
     const auto output = harness.evaluate("api");
-    EXPECT_EQ(of_version(harness, 0), 3U);
-    EXPECT_LE(of_version(harness, 1), 1U);
+    EXPECT_EQ(harness.live_of_version("api", 0), 3U);
+    EXPECT_LE(harness.live_of_version("api", 1), 1U);
 }
 
 }  // namespace

@@ -49,15 +49,6 @@ inline void constrain(schema::RequestedDevice& device, const std::string& left,
     one.set_r_target(right);
 }
 
-inline void like(schema::RequestedDevice& device, const std::string& left, const std::string& right,
-                 int weight) {
-    auto& one = *device.add_affinities();
-    one.set_l_target(left);
-    one.set_operand("=");
-    one.set_r_target(right);
-    one.set_weight(weight);
-}
-
 inline std::vector<std::string> held(const schema::AllocatedResources& resources) {
     std::vector<std::string> all;
     for (const auto& task : resources.tasks()) {

@@ -72,7 +72,7 @@ TEST(Devices, decide_between_nodes_by_how_well_they_are_liked) {
         harness.add(std::move(node));
     }
     auto job = make_job("api", 1);
-    like(ask(job, "gpu"), "${device.model}", "best", 40);
+    add_affinity(ask(job, "gpu"), "${device.model}", "best", 40);
     const auto output = harness.run(job);
     ASSERT_EQ(harness.live("api").size(), 1U);
     EXPECT_EQ(harness.live("api").front()->node_id, node_id(2));

@@ -137,10 +137,10 @@ TEST(NodeDevices, offer_instances_of_one_group_for_each_request) {
         {"never a sick one", [](auto& job) { ask(job, "other/gpu", 2); }, {}},
         {"what is well beside it", [](auto& job) { ask(job, "other/gpu/slow"); }, {"slow/s2"}},
         {"what it likes better",
-         [](auto& job) { like(ask(job, "gpu"), "${device.model}", "slow", 50); },
+         [](auto& job) { add_affinity(ask(job, "gpu"), "${device.model}", "slow", 50); },
          {"slow/s2"}},
         {"what it dislikes less",
-         [](auto& job) { like(ask(job, "gpu"), "${device.model}", "fast", -50); },
+         [](auto& job) { add_affinity(ask(job, "gpu"), "${device.model}", "fast", -50); },
          {"slow/s2"}},
         {"what it is held to",
          [](auto& job) { constrain(ask(job, "gpu"), "${device.attr.memory}", "<", "16"); },
@@ -315,7 +315,7 @@ DeviceTrial some_trial(Prng& prng) {
         for (std::size_t g = 0; g < trial.twin.groups.size(); ++g) {
             if (!prng.chance(1, 2)) continue;
             request.weights[g] = static_cast<std::int64_t>(prng.between(1, 3)) - 2;
-            like(device, "${device.model}", trial.twin.groups[g].name,
+            add_affinity(device, "${device.model}", trial.twin.groups[g].name,
                  static_cast<int>(request.weights[g]));
         }
         trial.twin.requests.push_back(std::move(request));

@@ -10,8 +10,6 @@
 namespace drover::scheduler::testing {
 namespace {
 
-constexpr Duration hour = std::chrono::hours{1};
-
 class Disconnect : public ::testing::Test {
 protected:
     // One allocation, replaced as soon as its client is cut off.

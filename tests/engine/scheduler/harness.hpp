@@ -23,6 +23,7 @@ namespace drover::scheduler::testing {
 
 constexpr Duration second = std::chrono::seconds{1};
 constexpr Duration minute = std::chrono::minutes{1};
+constexpr Duration hour = std::chrono::hours{1};
 
 inline Uuid node_id(std::uint32_t number) {
     Uuid id;
@@ -104,6 +105,23 @@ inline void add_constraint(schema::Job& job, const std::string& left, const std:
     constraint.set_l_target(left);
     constraint.set_operand(operation);
     constraint.set_r_target(right);
+}
+
+// The owner is a job or a request for devices.
+template <class Owner>
+void add_affinity(Owner& owner, const std::string& left, const std::string& right, int weight) {
+    auto& affinity = *owner.add_affinities();
+    affinity.set_l_target(left);
+    affinity.set_operand("=");
+    affinity.set_r_target(right);
+    affinity.set_weight(weight);
+}
+
+inline schema::Port& add_static_port(schema::Job& job, const std::string& label, int number) {
+    auto& port = *group_of(job).add_networks()->add_reserved_ports();
+    port.set_label(label);
+    port.set_value(number);
+    return port;
 }
 
 // Rolling updates, watched by a deployment.
@@ -221,6 +239,12 @@ public:
         std::erase_if(rows, [](const auto& row) { return row->terminal(); });
         return rows;
     }
+    [[nodiscard]] std::size_t live_of_version(const std::string& job, std::uint64_t version) const {
+        std::size_t count = 0;
+        for (const auto& row : live(job)) count += row->body.job_version() == version ? 1U : 0U;
+        return count;
+    }
+
     [[nodiscard]] state::AllocationPtr named(const std::string& job, std::string_view name) const {
         for (const auto& row : live(job)) {
             if (row->body.name() == name) return row;
@@ -259,6 +283,13 @@ public:
             });
         }
     }
+    // Runs the job, and evaluates it again once its new allocations are healthy.
+    void deploy(const schema::Job& job) {
+        run(job);
+        make_healthy(job.id());
+        evaluate(job.id());
+    }
+
     void transition(const state::AllocationPtr& row,
                     const std::function<void(schema::DesiredTransition&)>& set) {
         schema::Entry entry;

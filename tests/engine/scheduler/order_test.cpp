@@ -62,17 +62,11 @@ schema::Job some_job(const std::string& id, Prng& prng) {
     if (prng.chance(1, 5)) add_constraint(job, "", "distinct_hosts", "");
     if (prng.chance(1, 5)) add_constraint(job, "${attr.gpu}", "is_set", "");
     if (prng.chance(1, 3)) {
-        auto& affinity = *job.add_affinities();
-        affinity.set_l_target("${meta.rack}");
-        affinity.set_r_target("r1");
-        affinity.set_operand("=");
-        affinity.set_weight(prng.chance(1, 2) ? 60 : -60);
+        add_affinity(job, "${meta.rack}", "r1", prng.chance(1, 2) ? 60 : -60);
     }
     auto& group = group_of(job);
     if (prng.chance(1, 4)) {
-        auto& port = *group.add_networks()->add_reserved_ports();
-        port.set_label("fixed");
-        port.set_value(8080);
+        add_static_port(job, "fixed", 8080);
     } else if (prng.chance(1, 4)) {
         group.add_networks()->add_dynamic_ports()->set_label("any");
     }

@@ -140,9 +140,7 @@ TEST(Refusal, a_port_that_was_taken_meanwhile_is_noticed) {
     harness.add_nodes(1);
     const auto with_port = [](const char* id) {
         auto job = make_job(id, 1);
-        auto& port = *group_of(job).add_networks()->add_reserved_ports();
-        port.set_label("http");
-        port.set_value(8080);
+        add_static_port(job, "http", 8080);
         return job;
     };
     harness.register_job(with_port("api"));

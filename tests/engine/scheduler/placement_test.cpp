@@ -370,11 +370,7 @@ TEST(Placement, affinities_draw_and_repel) {
             harness.add(std::move(node));
         }
         auto job = make_job("api", 1);
-        auto& affinity = *job.add_affinities();
-        affinity.set_l_target("${meta.disk}");
-        affinity.set_r_target("ssd");
-        affinity.set_operand("=");
-        affinity.set_weight(weight);
+        add_affinity(job, "${meta.disk}", "ssd", weight);
         harness.run(job);
         EXPECT_EQ(harness.live("api").at(0)->node_id, node_id(weight > 0 ? 1 : 2));
     }
@@ -423,9 +419,7 @@ TEST(Placement, a_static_port_is_given_once_per_node) {
     Harness harness;
     harness.add_nodes(2);
     auto job = make_job("api", 3);
-    auto& port = *group_of(job).add_networks()->add_reserved_ports();
-    port.set_label("http");
-    port.set_value(8080);
+    add_static_port(job, "http", 8080);
     const auto output = harness.run(job);
     EXPECT_EQ(by_node(harness, "api", 2), (std::map<std::uint32_t, int>{{1, 1}, {2, 1}}));
     EXPECT_EQ(

@@ -201,9 +201,7 @@ TEST_F(Preempts, the_node_where_the_least_important_gives_way) {
 TEST_F(Preempts, who_holds_the_port_that_is_asked_for_and_nobody_else) {
     harness.add_nodes(1);
     const auto with_port = [](schema::Job made, int number) {
-        auto& port = *group_of(made).add_networks()->add_reserved_ports();
-        port.set_label("http");
-        port.set_value(number);
+        add_static_port(made, "http", number);
         return made;
     };
     harness.run(with_port(job("other", 20, 1, 100), 9000));
@@ -247,9 +245,7 @@ TEST_F(Preempts, on_random_fleets_no_more_than_must_and_no_one_too_important) {
                             static_cast<int>(prng.between(1, 3)),
                             static_cast<int>(100 * prng.between(2, 20)));
             if (prng.chance(1, 4)) {
-                auto& port = *group_of(made).add_networks()->add_reserved_ports();
-                port.set_label("p");
-                port.set_value(8080);
+                add_static_port(made, "p", 8080);
             }
             if (prng.chance(1, 3)) group_of(made).mutable_migrate()->set_max_parallel(1);
             const int priority = made.priority();

@@ -35,17 +35,11 @@ void add_random_wishes(schema::Job& job, Prng& prng) {
     if (prng.chance(1, 6)) add_constraint(job, "${attr.gpu}", "is_set", "");
     if (prng.chance(1, 4)) job.add_spreads()->set_attribute("${meta.rack}");
     if (prng.chance(1, 3)) {
-        auto& affinity = *job.add_affinities();
-        affinity.set_l_target("${meta.rack}");
-        affinity.set_r_target("r1");
-        affinity.set_operand("=");
-        affinity.set_weight(prng.chance(1, 2) ? 60 : -60);
+        add_affinity(job, "${meta.rack}", "r1", prng.chance(1, 2) ? 60 : -60);
     }
     auto& group = group_of(job);
     if (prng.chance(1, 4)) {
-        auto& port = *group.add_networks()->add_reserved_ports();
-        port.set_label("fixed");
-        port.set_value(static_cast<std::int32_t>(8080 + prng.below(2)));
+        add_static_port(job, "fixed", static_cast<std::int32_t>(8080 + prng.below(2)));
     } else if (prng.chance(1, 3)) {
         group.add_networks()->add_dynamic_ports()->set_label("any");
     }

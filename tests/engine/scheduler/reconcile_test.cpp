@@ -8,8 +8,6 @@
 namespace drover::scheduler::testing {
 namespace {
 
-constexpr Duration hour = std::chrono::hours{1};
-
 std::set<std::string> names(const std::vector<state::AllocationPtr>& rows) {
     std::set<std::string> all;
     for (const auto& row : rows) all.emplace(row->body.name());

@@ -258,10 +258,7 @@ void regexp(benchmark::State& bench) {
 
 void affinity(benchmark::State& bench) {
     auto job = small_job("affinity", count_of(bench));
-    auto& affinity = *job.add_affinities();
-    affinity.set_l_target("${meta.rack}");
-    affinity.set_operand("=");
-    affinity.set_r_target("r7");
+    add_affinity(job, "${meta.rack}", "r7", 0);
     place_one_job(bench, std::move(job));
 }
 

@@ -30,20 +30,14 @@ std::array<int, 2> by_rack(const Harness& harness) {
     return counts;
 }
 
-void deploy(Harness& harness, const schema::Job& job) {
-    harness.run(job);
-    harness.make_healthy("api");
-    harness.evaluate("api");
-}
-
 TEST(Spread, a_blue_green_update_ends_evenly) {
     Harness harness;
     add_rack(harness, 0);
     auto job = spread_job(4, 4);
-    deploy(harness, job);
+    harness.deploy(job);
     add_rack(harness, 1);
     group_of(job).mutable_tasks(0)->set_user("other");
-    deploy(harness, job);
+    harness.deploy(job);
     harness.promote("api");
     harness.evaluate("api");
     EXPECT_EQ(by_rack(harness), (std::array{2, 2}));
@@ -52,11 +46,11 @@ TEST(Spread, a_blue_green_update_ends_evenly) {
 TEST(Spread, scaling_down_leaves_every_rack_its_share) {
     Harness harness;
     add_rack(harness, 0);
-    deploy(harness, spread_job(2));
+    harness.deploy(spread_job(2));
     add_rack(harness, 1);
-    deploy(harness, spread_job(4));
+    harness.deploy(spread_job(4));
     ASSERT_EQ(by_rack(harness), (std::array{2, 2}));
-    deploy(harness, spread_job(2));
+    harness.deploy(spread_job(2));
     EXPECT_EQ(by_rack(harness), (std::array{1, 1}));
 }
 

@@ -50,12 +50,6 @@ struct World : Harness {
     [[nodiscard]] const schema::DeploymentState& state() const {
         return deployment()->task_groups(0);
     }
-    [[nodiscard]] std::size_t of_version(std::uint64_t version) const {
-        const auto rows = live("agent");
-        return static_cast<std::size_t>(
-            std::count_if(rows.begin(), rows.end(),
-                          [&](const auto& row) { return row->body.job_version() == version; }));
-    }
     void change_deployment(const std::string& status) {
         apply(entries::deployment_status_change(deployment()->id(), status, status));
     }
@@ -64,7 +58,7 @@ struct World : Harness {
 TEST(SystemRollout, a_first_version_is_a_deployment_that_waits_for_every_node) {
     World world{3};
     world.run(agent_job(1));
-    EXPECT_EQ(world.of_version(0), 3U) << "nothing is replaced: nothing has to wait";
+    EXPECT_EQ(world.live_of_version("agent", 0), 3U) << "nothing is replaced: nothing has to wait";
     EXPECT_EQ(world.deployment()->status(), "running");
     EXPECT_EQ(world.state().desired_total(), 3);
     EXPECT_EQ(world.state().placed_allocs(), 3);
@@ -82,7 +76,7 @@ TEST(SystemRollout, without_an_update_block_there_is_none) {
     world.run(agent_job(0));
     EXPECT_EQ(world.deployment(), nullptr);
     world.change(agent_job(0));
-    EXPECT_EQ(world.of_version(1), 2U);
+    EXPECT_EQ(world.live_of_version("agent", 1), 2U);
     EXPECT_EQ(world.deployment(), nullptr);
 }
 
@@ -92,7 +86,7 @@ TEST(SystemRollout, below_its_feature_level_there_is_none) {
     world.run(agent_job(1));
     EXPECT_EQ(world.deployment(), nullptr);
     const auto output = world.change(agent_job(1));
-    EXPECT_EQ(world.of_version(1), 1U);
+    EXPECT_EQ(world.live_of_version("agent", 1), 1U);
     EXPECT_EQ(output.created(0).triggered_by(), "rolling-update");
 }
 
@@ -106,10 +100,10 @@ TEST(SystemRollout, goes_on_by_health_and_not_by_time) {
     EXPECT_EQ(output.created_size(), 0) << "no stagger";
     EXPECT_EQ(world.state().desired_total(), 5);
     for (const std::size_t changed : {2U, 4U, 5U}) {
-        EXPECT_EQ(world.of_version(1), changed);
+        EXPECT_EQ(world.live_of_version("agent", 1), changed);
         world.wall = world.wall + minute;
         world.look();
-        EXPECT_EQ(world.of_version(1), changed) << "what was placed has not said a word";
+        EXPECT_EQ(world.live_of_version("agent", 1), changed) << "what was placed has not said a word";
         EXPECT_EQ(world.deployment()->status(), "running");
         world.settle();
     }
@@ -140,7 +134,7 @@ TEST(SystemRollout, stops_at_what_is_unhealthy_and_where_an_operator_pauses_or_f
         world.change(agent_job(1));
         row.meanwhile(world);
         const auto output = world.look();
-        EXPECT_EQ(world.of_version(1), 1U) << row.why;
+        EXPECT_EQ(world.live_of_version("agent", 1), 1U) << row.why;
         EXPECT_EQ(output.created_size(), 0) << row.why;
         EXPECT_EQ(world.live("agent").size(), 4U) << row.why;
     }
@@ -158,14 +152,14 @@ TEST(SystemRollout, canaries_are_a_share_of_the_nodes_rounded_up_and_no_more_tha
         world.install(agent_job(row.max_parallel, row.canary));
         EXPECT_EQ(world.state().desired_canaries(), 0) << "the first version is no trial";
         const auto output = world.change(agent_job(row.max_parallel, row.canary));
-        EXPECT_EQ(world.of_version(1), row.canaries);
+        EXPECT_EQ(world.live_of_version("agent", 1), row.canaries);
         EXPECT_EQ(desired(output).canary(), row.canaries);
         EXPECT_EQ(static_cast<std::size_t>(world.state().desired_canaries()), row.canaries);
         EXPECT_EQ(static_cast<std::size_t>(world.state().placed_canaries_size()), row.canaries);
         EXPECT_EQ(world.deployment()->status_description(),
                   "Deployment is running but requires manual promotion");
         world.settle();
-        EXPECT_EQ(world.of_version(1), row.canaries) << "nobody has promoted them";
+        EXPECT_EQ(world.live_of_version("agent", 1), row.canaries) << "nobody has promoted them";
         EXPECT_EQ(world.deployment()->status(), "running");
     }
 }
@@ -177,10 +171,10 @@ TEST(SystemRollout, after_the_promotion_the_others_follow) {
     world.settle();
     world.promote("agent");
     world.look();
-    EXPECT_EQ(world.of_version(1), 3U) << "one canary, and two more";
+    EXPECT_EQ(world.live_of_version("agent", 1), 3U) << "one canary, and two more";
     world.settle();
     world.settle();
-    EXPECT_EQ(world.of_version(1), 4U);
+    EXPECT_EQ(world.live_of_version("agent", 1), 4U);
     EXPECT_EQ(world.deployment()->status(), "successful");
 }
 
@@ -191,14 +185,14 @@ TEST(SystemRollout, a_node_without_any_gets_the_version_before_while_the_new_one
     world.settle();
     world.add(make_node(4));
     world.look();
-    EXPECT_EQ(world.of_version(0), 3U);
-    EXPECT_EQ(world.of_version(1), 1U);
+    EXPECT_EQ(world.live_of_version("agent", 0), 3U);
+    EXPECT_EQ(world.live_of_version("agent", 1), 1U);
     EXPECT_EQ(world.state().desired_total(), 3) << "it is not of this rollout yet";
     world.settle();
     EXPECT_EQ(world.state().desired_total(), 4);
     world.promote("agent");
     for (int i = 0; i < 3; ++i) world.settle();
-    EXPECT_EQ(world.of_version(1), 4U);
+    EXPECT_EQ(world.live_of_version("agent", 1), 4U);
     EXPECT_EQ(world.deployment()->status(), "successful");
 }
 
@@ -214,8 +208,8 @@ TEST(SystemRollout, a_canary_that_is_lost_with_its_node_is_tried_elsewhere) {
         }
     }
     world.look();
-    EXPECT_EQ(world.of_version(1), 1U);
-    EXPECT_EQ(world.of_version(0), 1U);
+    EXPECT_EQ(world.live_of_version("agent", 1), 1U);
+    EXPECT_EQ(world.live_of_version("agent", 0), 1U);
     EXPECT_EQ(world.state().desired_canaries(), 1);
     EXPECT_EQ(world.state().desired_total(), 2);
     world.settle();
@@ -234,8 +228,8 @@ TEST(SystemRollout, does_not_wait_for_nodes_that_have_left_or_have_no_room) {
     world.change(agent_job(1), 1000);
     world.set_status(2, "down");
     for (int i = 0; i < 4; ++i) world.settle();
-    EXPECT_EQ(world.of_version(1), 2U);
-    EXPECT_EQ(world.of_version(0), 1U) << "what has no replacement stays";
+    EXPECT_EQ(world.live_of_version("agent", 1), 2U);
+    EXPECT_EQ(world.live_of_version("agent", 0), 1U) << "what has no replacement stays";
     EXPECT_EQ(world.state().desired_total(), 2);
     EXPECT_EQ(world.deployment()->status(), "successful");
 }
@@ -264,7 +258,7 @@ TEST(SystemRollout, is_called_off_by_a_newer_version_and_by_the_end_of_the_job) 
     const auto third = state::to_uuid(world.deployment()->id());
     EXPECT_EQ(world.view().deployment(second)->status_description(),
               "Cancelled due to newer version of job");
-    EXPECT_EQ(world.of_version(2), 1U);
+    EXPECT_EQ(world.live_of_version("agent", 2), 1U);
     world.deregister("agent");
     world.look();
     EXPECT_EQ(world.view().deployment(third)->status_description(),
@@ -305,7 +299,7 @@ public:
             if (may_promote()) world_.promote("agent");
         }
         const auto version = world_.view().job({"default", "agent"})->version();
-        EXPECT_EQ(world_.of_version(version), node_count);
+        EXPECT_EQ(world_.live_of_version("agent", version), node_count);
         EXPECT_EQ(world_.live("agent").size(), node_count);
         EXPECT_EQ(world_.deployment()->status(), "successful");
     }

@@ -20,10 +20,6 @@ std::size_t live_on(const Harness& harness, std::uint32_t node) {
     return count;
 }
 
-const schema::DesiredUpdates& desired(const schema::SchedulerOutput& output) {
-    return output.annotations().desired_tg_updates(0);
-}
-
 TEST(System, every_eligible_node_runs_it_once_and_a_new_node_gets_it_too) {
     Harness harness;
     harness.add_nodes(4);
@@ -189,14 +185,6 @@ TEST(System, a_new_version_rolls_over_the_nodes_with_the_stagger_between) {
     }
 }
 
-std::size_t of_version(const Harness& harness, std::uint64_t version) {
-    std::size_t count = 0;
-    for (const auto& row : harness.live("agent")) {
-        count += row->body.job_version() == version ? 1U : 0U;
-    }
-    return count;
-}
-
 TEST(System, evaluations_in_between_do_not_make_a_stagger_shorter) {
     Harness harness;
     harness.add_nodes(4);
@@ -210,11 +198,11 @@ TEST(System, evaluations_in_between_do_not_make_a_stagger_shorter) {
     ASSERT_EQ(first.created_size(), 1);
     harness.wall = harness.wall + second * 10;
     const auto between = harness.evaluate("agent", "system");
-    EXPECT_EQ(of_version(harness, 1), 1U);
+    EXPECT_EQ(harness.live_of_version("agent", 1), 1U);
     EXPECT_EQ(between.created_size(), 0) << "one evaluation at the end of the stagger is enough";
     harness.wall = harness.wall + second * 20;
     harness.commit(first.created(0));
-    EXPECT_EQ(of_version(harness, 1), 2U);
+    EXPECT_EQ(harness.live_of_version("agent", 1), 2U);
 }
 
 TEST(System, a_node_without_room_for_its_replacement_does_not_halt_the_others) {
@@ -232,11 +220,11 @@ TEST(System, a_node_without_room_for_its_replacement_does_not_halt_the_others) {
     harness.wall = harness.wall + second * 60;
     const auto output = harness.run(job);
     EXPECT_EQ(harness.live("agent").size(), 3U) << "what has no replacement stays";
-    EXPECT_EQ(of_version(harness, 1), 1U);
+    EXPECT_EQ(harness.live_of_version("agent", 1), 1U);
     EXPECT_EQ(desired(output).destructive_update(), 1U);
     harness.wall = harness.wall + second;
     harness.evaluate("agent", "system");
-    EXPECT_EQ(of_version(harness, 1), 2U);
+    EXPECT_EQ(harness.live_of_version("agent", 1), 2U);
 }
 
 TEST(System, what_only_servers_look_at_is_told_in_place) {

@@ -109,10 +109,7 @@ TEST(HostNetwork, may_be_named_by_what_the_node_has) {
         }
         auto job = make_job("api", 3);
         add_constraint(job, "", "distinct_hosts", "true");
-        auto& port = *group_of(job).add_networks()->add_reserved_ports();
-        port.set_label("http");
-        port.set_value(80);
-        port.set_host_network(target);
+        add_static_port(job, "http", 80).set_host_network(target);
         harness.run(job);
         std::set<std::string> addresses;
         for (const auto& row : harness.live("api")) {

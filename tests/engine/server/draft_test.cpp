@@ -295,9 +295,7 @@ TEST(DraftReport, is_not_taken_from_a_node_that_must_show_itself_first) {
 struct Rollout : Desk {
     Rollout() {
         harness.add_nodes(1);
-        harness.run(job(0));
-        harness.make_healthy("web");
-        harness.evaluate("web");  // the first version is stable
+        harness.deploy(job(0));  // the first version is stable
         harness.run(job(1));
     }
     // Two groups: one goes back by itself, the other does not.
