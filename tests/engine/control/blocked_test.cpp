@@ -8,6 +8,7 @@
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/job.pb.h"
 #include "tests/engine/control/led.hpp"
+#include "tests/engine/numbered_id.hpp"
 #include "tests/engine/scheduler/harness.hpp"
 #include "tests/engine/state/entries.hpp"
 
@@ -25,15 +26,9 @@ struct Shape {
     const char* trigger = "queued-allocs";
 };
 
-Uuid uuid(std::uint32_t number) {
-    Uuid id;
-    id.bytes[15] = static_cast<std::uint8_t>(number);
-    return id;
-}
-
 EvaluationPtr evaluation(const Shape& shape) {
     auto made = std::make_shared<schema::Evaluation>();
-    made->set_id(uuid(shape.number).raw());
+    made->set_id(numbered_id(shape.number).raw());
     made->set_namespace_("default");
     made->set_job_id(shape.job);
     made->set_type("service");
@@ -132,10 +127,10 @@ TEST_F(OneNode, job_keeps_only_the_evaluation_that_saw_most) {
     EXPECT_EQ(blocked.count(), 1U);
     const auto duplicates = blocked.take_duplicates();
     ASSERT_EQ(duplicates.size(), 2U);
-    EXPECT_EQ(id_of(*duplicates[0]), uuid(1));
-    EXPECT_EQ(id_of(*duplicates[1]), uuid(3));
+    EXPECT_EQ(id_of(*duplicates[0]), numbered_id(1));
+    EXPECT_EQ(id_of(*duplicates[1]), numbered_id(3));
     blocked.node_changed(node_id(1), 9, {});
-    EXPECT_EQ(id_of(*blocked.take_woken(harness.view()).front()), uuid(2));
+    EXPECT_EQ(id_of(*blocked.take_woken(harness.view()).front()), numbered_id(2));
 }
 
 TEST_F(OneNode, those_out_of_attempts_wait_for_time_alone) {
@@ -144,7 +139,7 @@ TEST_F(OneNode, those_out_of_attempts_wait_for_time_alone) {
     blocked.retry_failed();
     const auto woken = blocked.take_woken(harness.view());
     ASSERT_EQ(woken.size(), 1U);
-    EXPECT_EQ(id_of(*woken.front()), uuid(2));
+    EXPECT_EQ(id_of(*woken.front()), numbered_id(2));
 }
 
 // ---- with a leader

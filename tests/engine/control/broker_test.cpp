@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "engine/schema/evaluation.pb.h"
+#include "tests/engine/numbered_id.hpp"
 
 namespace drover::control {
 namespace {
@@ -12,16 +13,10 @@ using namespace std::chrono_literals;
 constexpr Instant start{};
 constexpr WallTime wall{1'000'000'000'000};
 
-Uuid uuid(std::uint8_t number) {
-    Uuid id;
-    id.bytes[15] = number;
-    return id;
-}
-
 std::shared_ptr<schema::Evaluation> evaluation(std::uint8_t number, const char* job, int priority,
                                                std::uint64_t index) {
     auto made = std::make_shared<schema::Evaluation>();
-    made->set_id(uuid(number).raw());
+    made->set_id(numbered_id(number).raw());
     made->set_namespace_("default");
     made->set_job_id(job);
     made->set_priority(priority);
@@ -76,7 +71,7 @@ TEST(Broker, never_hands_out_two_evaluations_of_one_job) {
     broker.enqueue(evaluation(2, "a", 90, 2), start, wall);
     EXPECT_EQ(next_of(broker), 1);
     EXPECT_EQ(next_of(broker), 0) << "the second waits until the first is done";
-    broker.remove(uuid(1));
+    broker.remove(numbered_id(1));
     EXPECT_EQ(next_of(broker), 2);
 }
 
@@ -96,13 +91,13 @@ TEST(Broker, of_those_that_waited_for_their_job_only_the_best_runs) {
     broker.enqueue(evaluation(2, "a", 50, 2), start, wall);
     broker.enqueue(evaluation(3, "a", 50, 3), start, wall);
     EXPECT_EQ(next_of(broker), 1);
-    broker.remove(uuid(1));
+    broker.remove(numbered_id(1));
     EXPECT_EQ(next_of(broker), 3) << "equal priority: the newest knows most";
     const auto cancelable = broker.take_cancelable();
     ASSERT_EQ(cancelable.size(), 1U);
-    EXPECT_EQ(id_of(*cancelable.front()), uuid(2));
-    broker.remove(uuid(2));
-    EXPECT_FALSE(broker.knows(uuid(2)));
+    EXPECT_EQ(id_of(*cancelable.front()), numbered_id(2));
+    broker.remove(numbered_id(2));
+    EXPECT_FALSE(broker.knows(numbered_id(2)));
 }
 
 TEST(Broker, a_blocked_evaluation_does_not_replace_those_that_waited_with_it) {
@@ -113,8 +108,8 @@ TEST(Broker, a_blocked_evaluation_does_not_replace_those_that_waited_with_it) {
     broker.enqueue(blocked, start, wall);
     broker.enqueue(evaluation(3, "a", 50, 3), start, wall);
     EXPECT_EQ(next_of(broker), 1);
-    broker.remove(uuid(1));
-    broker.remove(uuid(2));  // the same plan cancels it
+    broker.remove(numbered_id(1));
+    broker.remove(numbered_id(2));  // the same plan cancels it
     EXPECT_EQ(next_of(broker), 3);
 }
 
@@ -123,18 +118,18 @@ TEST(Broker, retries_after_growing_delays_and_gives_up_at_the_limit) {
     broker.enqueue(evaluation(1, "a", 50, 1), start, wall);
     Instant now = start;
     ASSERT_EQ(next_of(broker, now), 1);
-    broker.nack(uuid(1), now);
+    broker.nack(numbered_id(1), now);
     EXPECT_EQ(next_of(broker, now), 0);
     EXPECT_EQ(broker.next_deadline(), now + 1s);
     now += 1s;
     broker.pass_time(now);
     ASSERT_EQ(next_of(broker, now), 1);
-    broker.nack(uuid(1), now);
+    broker.nack(numbered_id(1), now);
     EXPECT_EQ(broker.next_deadline(), now + 20s);
     now += 20s;
     broker.pass_time(now);
     ASSERT_EQ(next_of(broker, now), 1);
-    broker.nack(uuid(1), now);
+    broker.nack(numbered_id(1), now);
     EXPECT_EQ(broker.next_deadline(), std::nullopt);
     EXPECT_EQ(broker.take_failed().size(), 1U);
 }
@@ -143,7 +138,7 @@ TEST(Broker, newer_evaluation_does_not_overtake_one_that_is_being_retried) {
     Broker broker{Config{}};
     broker.enqueue(evaluation(1, "a", 50, 1), start, wall);
     ASSERT_EQ(next_of(broker), 1);
-    broker.nack(uuid(1), start);
+    broker.nack(numbered_id(1), start);
     broker.enqueue(evaluation(2, "a", 50, 2), start, wall);
     EXPECT_EQ(next_of(broker), 0);
     broker.pass_time(start + 1s);
@@ -220,11 +215,11 @@ TEST(Broker, a_run_that_was_called_off_counts_for_nothing) {
     broker.enqueue(evaluation(1, "a", 50, 1), start, wall);
     for (int times = 0; times < 5; ++times) {
         ASSERT_EQ(next_of(broker), 1);
-        broker.put_back(uuid(1));
+        broker.put_back(numbered_id(1));
     }
     EXPECT_EQ(broker.next_deadline(), std::nullopt);
     ASSERT_EQ(next_of(broker), 1);
-    broker.nack(uuid(1), start);
+    broker.nack(numbered_id(1), start);
     EXPECT_EQ(broker.next_deadline(), start + 1s) << "it has failed once";
 }
 
@@ -241,8 +236,8 @@ TEST(Broker, removed_evaluation_leaves_no_trace_wherever_it_was) {
         if (place == 2) {
             ASSERT_EQ(next_of(broker), 1);
         }
-        broker.remove(uuid(1));
-        broker.remove(uuid(2));
+        broker.remove(numbered_id(1));
+        broker.remove(numbered_id(2));
         EXPECT_EQ(broker.known_count(), 0U) << place;
         EXPECT_EQ(broker.next_deadline(), std::nullopt) << place;
         EXPECT_EQ(next_of(broker), 0) << place;

@@ -8,23 +8,20 @@
 
 #include "engine/base/uuid.hpp"
 #include "engine/schema/request.pb.h"
+#include "tests/engine/numbered_id.hpp"
 
 namespace drover::membership {
 namespace {
 
 using namespace std::chrono_literals;
 
-std::string node_of(std::uint64_t server) {
-    Uuid id;
-    id.bytes[15] = static_cast<std::uint8_t>(server);
-    return id.text();
-}
+std::string node_of(std::uint64_t server) { return numbered_id(server).text(); }
 
 ServerInfoPtr row(std::uint64_t server, const std::string& address,
                   schema::Departure departure = schema::STAYS) {
     auto info = std::make_shared<schema::ServerInfo>();
     info->set_raft_id(server);
-    info->set_id(Uuid::from_text(node_of(server))->raw());
+    info->set_id(numbered_id(server).raw());
     info->set_name("s" + std::to_string(server));
     info->set_address(address);
     info->set_departure(departure);

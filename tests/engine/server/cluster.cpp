@@ -8,6 +8,7 @@
 #include "engine/schema/server.pb.h"
 #include "engine/server/snapshots/snapshot.hpp"
 #include "engine/state/features.hpp"
+#include "tests/engine/numbered_id.hpp"
 
 namespace drover::server {
 
@@ -15,9 +16,7 @@ Cluster::Cluster(Options options) : options_{std::move(options)} {
     for (std::size_t i = 0; i < options_.servers; ++i) {
         auto info = std::make_shared<schema::ServerInfo>();
         info->set_raft_id(i + 1);
-        Uuid id;
-        id.bytes[15] = static_cast<std::uint8_t>(i + 1);
-        info->set_id(id.raw());
+        info->set_id(numbered_id(i + 1).raw());
         info->set_name("server-" + std::to_string(i + 1));
         info->set_address("10.0.0." + std::to_string(i + 1) + ":4647");
         info->set_region("global");
@@ -46,6 +45,8 @@ void Cluster::start(std::size_t number) {
     host.server.emplace(std::move(*recovered));
     host.inbox = {TimePassed{}};
     host.stalled_writes.clear();
+    host.workers_asked.clear();
+    host.workers_stall = false;
 }
 
 void Cluster::repeat_messages() {
@@ -116,6 +117,8 @@ void Cluster::carry_out(std::size_t number, Effect& effect) {
                      [&](Respond& one) { answers_[one.ticket] = one.response; },
                      [&](AnswerQuery& one) { answers_[one.ticket] = answer(one); },
                      [&](ComputePlan& one) {
+                         host.workers_asked.insert(one.worker);
+                         if (host.workers_stall) return;
                          host.inbox.emplace_back(PlanComputed{one.work, host.planner.compute(one)});
                      },
                      [&](SaveSnapshot& one) {

@@ -52,6 +52,8 @@ public:
     void stall_disk(std::size_t server) { stalled_.insert(server); }
     void release_disk(std::size_t server);
     void fail_disk(std::size_t server);
+    // The server's workers finish no plan until it restarts.
+    void stall_workers(std::size_t server) { hosts_[server].workers_stall = true; }
 
     // ---- looking
 
@@ -62,6 +64,13 @@ public:
     std::size_t elect();
     [[nodiscard]] std::size_t follower();
     [[nodiscard]] bool digests_equal();
+    [[nodiscard]] std::string role_of(std::size_t number) {
+        return server(number).raft_state().role();
+    }
+    // The workers that the server has given a plan since it started.
+    [[nodiscard]] const std::set<std::uint32_t>& workers_asked(std::size_t server) const {
+        return hosts_[server].workers_asked;
+    }
     [[nodiscard]] const std::optional<std::string>& halted(std::size_t server) const {
         return hosts_[server].halted;
     }
@@ -91,6 +100,8 @@ private:
         std::deque<raft::WriteLog> stalled_writes;
         std::vector<Input> inbox;
         Planner planner;
+        std::set<std::uint32_t> workers_asked;
+        bool workers_stall = false;
         std::optional<std::string> halted;
         std::string last_report;
         Duration skew{};

@@ -3,6 +3,7 @@
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
+#include "tests/engine/numbered_id.hpp"
 
 namespace drover::server {
 
@@ -87,6 +88,18 @@ schema::Request report(const schema::Allocation& allocation, const std::string& 
         update.mutable_deployment_status()->set_healthy(true);
         update.mutable_deployment_status()->set_timestamp(1'700'000'000'000'000'000);
     }
+    return request;
+}
+
+schema::Request transfer_to(std::uint64_t raft_id) {
+    schema::Request request;
+    request.mutable_transfer_leadership()->set_raft_id(raft_id);
+    return request;
+}
+
+schema::Request remove_by_id(std::size_t server) {
+    schema::Request request;
+    request.mutable_remove_peer()->set_id(numbered_id(server + 1).text());
     return request;
 }
 

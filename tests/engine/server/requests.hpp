@@ -1,6 +1,7 @@
 // Requests as tests write them: small jobs, nodes with room, and reads.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <string>
 
@@ -21,6 +22,10 @@ namespace drover::server {
 [[nodiscard]] schema::Request node_status(std::uint8_t number, const std::string& status);
 [[nodiscard]] schema::Request report(const schema::Allocation& allocation,
                                      const std::string& client_status);
+
+[[nodiscard]] schema::Request transfer_to(std::uint64_t raft_id);
+// Names the server by its number in a Cluster.
+[[nodiscard]] schema::Request remove_by_id(std::size_t server);
 
 [[nodiscard]] schema::Request read_job(const std::string& id);
 [[nodiscard]] schema::Request read_allocations(const std::string& job_id);

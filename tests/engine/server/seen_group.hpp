@@ -7,22 +7,20 @@
 #include <set>
 #include <string>
 
-#include "engine/base/uuid.hpp"
 #include "engine/control/mint.hpp"
 #include "engine/schema/server.pb.h"
 #include "engine/server/members/group.hpp"
 #include "engine/state/state.hpp"
+#include "tests/engine/numbered_id.hpp"
 #include "tests/engine/state/entries.hpp"
 
 namespace drover::server {
 
 inline schema::ServerInfo server_info(std::uint64_t raft_id) {
     const std::string number = std::to_string(raft_id);
-    Uuid id;
-    id.bytes[15] = static_cast<std::uint8_t>(raft_id);
     schema::ServerInfo server;
     server.set_raft_id(raft_id);
-    server.set_id(id.raw());
+    server.set_id(numbered_id(raft_id).raw());
     server.set_name("s" + number + ".global");
     server.set_region("global");
     server.set_address("10.0.0." + number + ":4647");

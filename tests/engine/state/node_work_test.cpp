@@ -8,17 +8,10 @@
 #include <map>
 
 #include "engine/base/prng.hpp"
+#include "tests/engine/numbered_id.hpp"
 
 namespace drover::state {
 namespace {
-
-Uuid uuid(std::uint64_t number) {
-    Uuid id;
-    for (std::size_t i = 0; i < 8; ++i) {
-        id.bytes[15 - i] = static_cast<std::uint8_t>(number >> (8 * i));
-    }
-    return id;
-}
 
 // Slow and exact.
 struct Twin {
@@ -70,13 +63,13 @@ RC_GTEST_PROP(NodeWork, KnowsWhatATwinKnowsOrSaysThatItDoesNot, (std::uint64_t s
     Prng prng{seed};
     Pair pair;
     const std::uint64_t stored = prng.below(40);
-    for (std::uint64_t i = 0; i < stored; ++i) pair.change(uuid(i), 1 + prng.below(50));
+    for (std::uint64_t i = 0; i < stored; ++i) pair.change(numbered_id(i), 1 + prng.below(50));
     pair.compare();
     std::uint64_t index = pair.twin.newest;
     const int steps = prng.below(10) == 0 ? 400 : 60;  // more than are remembered, at times
     for (int step = 0; step < steps; ++step) {
         index += prng.below(3);
-        const Uuid id = uuid(prng.below(50));
+        const Uuid id = numbered_id(prng.below(50));
         const bool known = pair.twin.changed_at.contains(id);
         if (known && prng.below(6) == 0) {
             pair.remove(id, prng.below(3) == 0 ? 0 : index);
@@ -91,18 +84,18 @@ RC_GTEST_PROP(NodeWork, KnowsWhatATwinKnowsOrSaysThatItDoesNot, (std::uint64_t s
 RC_GTEST_PROP(NodeWork, KnowsAtLeastTheLatestTwoHundred, (std::uint64_t seed)) {
     Prng prng{seed};
     Pair pair;
-    for (std::uint64_t i = 0; i < 300; ++i) pair.change(uuid(i), 2 + i);
+    for (std::uint64_t i = 0; i < 300; ++i) pair.change(numbered_id(i), 2 + i);
     const std::uint64_t known = pair.twin.newest;
-    for (std::uint64_t i = 0; i < 200; ++i) pair.change(uuid(prng.below(600)), known + 1 + i / 3);
+    for (std::uint64_t i = 0; i < 200; ++i) pair.change(numbered_id(prng.below(600)), known + 1 + i / 3);
     RC_ASSERT(pair.work.knows_since(known));
     pair.compare();  // and of what it has forgotten it does not say that it knows it
 }
 
 TEST(NodeWork, who_may_hold_what_was_removed_needs_the_whole_list) {
     Pair pair;
-    pair.change(uuid(1), 5);
-    pair.change(uuid(2), 6);
-    pair.remove(uuid(1), 7);
+    pair.change(numbered_id(1), 5);
+    pair.change(numbered_id(2), 6);
+    pair.remove(numbered_id(1), 7);
     EXPECT_FALSE(pair.work.knows_since(6));
     EXPECT_TRUE(pair.work.knows_since(7));
     EXPECT_FALSE(pair.work.knows_since(pair.work.index() + 1)) << "it is of another history";

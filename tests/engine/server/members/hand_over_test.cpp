@@ -10,12 +10,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-schema::Request transfer_to(std::uint64_t raft_id) {
-    schema::Request request;
-    request.mutable_transfer_leadership()->set_raft_id(raft_id);
-    return request;
-}
-
 schema::Request step_aside() { return transfer_to(0); }
 
 std::uint64_t id_of(Cluster& cluster, std::size_t server) {

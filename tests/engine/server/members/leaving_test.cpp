@@ -17,10 +17,7 @@ namespace {
 using namespace std::chrono_literals;
 
 schema::Request leave(std::size_t server) {
-    Uuid id;
-    id.bytes[15] = static_cast<std::uint8_t>(server + 1);
-    schema::Request request;
-    request.mutable_remove_peer()->set_id(id.text());
+    schema::Request request = remove_by_id(server);
     request.mutable_remove_peer()->set_departure(schema::LEFT);
     return request;
 }
@@ -37,10 +34,6 @@ std::string numbered_server(std::size_t server) { return "server-" + std::to_str
 bool votes(Cluster& cluster, std::size_t server) {
     const auto leader = cluster.leader();
     return leader && cluster.server(*leader).raft().conf().votes(raft::RaftId{server + 1});
-}
-
-std::string role_of(Cluster& cluster, std::size_t server) {
-    return cluster.server(server).raft_state().role();
 }
 
 schema::Departure departure_of(Cluster& cluster, std::size_t server) {
@@ -74,7 +67,7 @@ TEST(Leaving, a_server_that_left_stays_out_until_it_restarts) {
     const std::size_t goes = (leader + 1) % 3;
     ASSERT_EQ(failure_of(cluster.call(goes, leave(goes))), std::nullopt);
     cluster.run_for(30s);
-    EXPECT_EQ(role_of(cluster, goes), "removed");
+    EXPECT_EQ(cluster.role_of(goes), "removed");
     EXPECT_FALSE(cluster.server(goes).wants_to_return());
     cluster.crash(goes);
     ASSERT_EQ(write(cluster, leader, "meanwhile"), std::nullopt);
@@ -225,9 +218,9 @@ TEST(ForceLeave, a_pruned_server_is_forgotten_and_stays_out) {
         ASSERT_EQ(failure_of(response), std::nullopt) << response.failure().message();
         EXPECT_EQ(cluster.server(leader).view().server(dead + 1), nullptr);
         cluster.restart(dead);
-        EXPECT_TRUE(cluster.run_until([&] { return role_of(cluster, dead) == "removed"; }));
+        EXPECT_TRUE(cluster.run_until([&] { return cluster.role_of(dead) == "removed"; }));
         cluster.run_for(30s);
-        EXPECT_EQ(role_of(cluster, dead), "removed");
+        EXPECT_EQ(cluster.role_of(dead), "removed");
         EXPECT_FALSE(votes(cluster, dead));
         EXPECT_EQ(failure_of(cluster.call(leader, force_leave(numbered_server(dead)))),
                   Errc::not_found);
@@ -272,7 +265,7 @@ TEST(ForceLeave, a_server_pruned_while_rejoining_learns_of_it) {
         cluster.filter([](std::size_t, const PeerMessage&) { return true; });
         cluster.restart(dead);
         const auto is_told = [&] {
-            return role_of(cluster, dead) == "removed" && !cluster.server(dead).wants_to_return();
+            return cluster.role_of(dead) == "removed" && !cluster.server(dead).wants_to_return();
         };
         EXPECT_TRUE(cluster.run_until(is_told, 20s));
     }

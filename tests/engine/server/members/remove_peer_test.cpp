@@ -6,6 +6,7 @@
 #include "engine/schema/server.pb.h"
 #include "engine/server/wire.hpp"
 #include "engine/state/features.hpp"
+#include "tests/engine/numbered_id.hpp"
 #include "tests/engine/server/cluster.hpp"
 #include "tests/engine/server/requests.hpp"
 
@@ -14,20 +15,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-std::string id_text(std::size_t server) {
-    Uuid id;
-    id.bytes[15] = static_cast<std::uint8_t>(server + 1);
-    return id.text();
-}
-
 std::string address_of(std::size_t server) {
     return "10.0.0." + std::to_string(server + 1) + ":4647";
-}
-
-schema::Request remove_by_id(std::size_t server) {
-    schema::Request request;
-    request.mutable_remove_peer()->set_id(id_text(server));
-    return request;
 }
 
 schema::Request remove_by_address(std::size_t server) {
@@ -44,10 +33,6 @@ schema::Request remove_nobody() {
 
 bool has_member(Cluster& cluster, std::size_t asked, std::size_t member) {
     return cluster.server(asked).raft().conf().contains(raft::RaftId{member + 1});
-}
-
-std::string role_of(Cluster& cluster, std::size_t server) {
-    return cluster.server(server).raft_state().role();
 }
 
 TEST(RemovePeer, a_dead_server_is_removed_and_not_added_again) {
@@ -87,7 +72,7 @@ TEST(RemovePeer, who_was_removed_dead_learns_of_it_and_deposes_nobody) {
     ASSERT_EQ(failure_of(cluster.call(leader, remove_by_id(gone))), std::nullopt);
     const auto term = cluster.server(leader).raft().term();
     cluster.restart(gone);
-    ASSERT_TRUE(cluster.run_until([&] { return role_of(cluster, gone) == "removed"; }));
+    ASSERT_TRUE(cluster.run_until([&] { return cluster.role_of(gone) == "removed"; }));
     EXPECT_NE(cluster.last_report(gone).find("was removed from its group"), std::string::npos);
     cluster.run_for(30s);
     EXPECT_EQ(cluster.leader(), leader);
@@ -105,7 +90,7 @@ TEST(RemovePeer, who_was_removed_dead_stops_standing_for_elections_once_it_is_to
     cluster.crash(gone);
     ASSERT_EQ(failure_of(cluster.call(leader, remove_by_id(gone))), std::nullopt);
     cluster.restart(gone);
-    ASSERT_TRUE(cluster.run_until([&] { return role_of(cluster, gone) == "removed"; }));
+    ASSERT_TRUE(cluster.run_until([&] { return cluster.role_of(gone) == "removed"; }));
     cluster.run_for(5s);
     ASSERT_TRUE(cluster.leader().has_value());
     const auto term = cluster.server(*cluster.leader()).raft().term();
@@ -119,7 +104,7 @@ TEST(RemovePeer, who_is_removed_alive_hears_it_from_its_log_and_stays_away) {
     const std::size_t gone = (leader + 1) % 3;
     // Asked at the very server that is to go.
     ASSERT_EQ(failure_of(cluster.call(gone, remove_by_id(gone))), std::nullopt);
-    EXPECT_EQ(role_of(cluster, gone), "removed");
+    EXPECT_EQ(cluster.role_of(gone), "removed");
     EXPECT_NE(cluster.last_report(gone).find("by the entry at index"), std::string::npos);
     cluster.run_for(30s);
     EXPECT_FALSE(has_member(cluster, leader, gone));
@@ -251,7 +236,7 @@ TEST(RemovePeer, who_makes_itself_known_anew_is_added_again) {
     schema::Request known;
     auto& info = *known.mutable_register_server()->mutable_server();
     info.set_raft_id(gone + 1);
-    info.set_id(Uuid::from_text(id_text(gone))->raw());
+    info.set_id(numbered_id(gone + 1).raw());
     info.set_name("server-" + std::to_string(gone + 1));
     info.set_address(address_of(gone));
     info.set_region("global");
@@ -262,7 +247,7 @@ TEST(RemovePeer, who_makes_itself_known_anew_is_added_again) {
         return cluster.server(leader).raft().conf().votes(raft::RaftId{gone + 1});
     };
     EXPECT_TRUE(cluster.run_until(votes, 30s));
-    EXPECT_TRUE(cluster.run_until([&] { return role_of(cluster, gone) == "follower"; }));
+    EXPECT_TRUE(cluster.run_until([&] { return cluster.role_of(gone) == "follower"; }));
     cluster.run_for(5s);
     EXPECT_TRUE(cluster.digests_equal());
     EXPECT_FALSE(cluster.server(leader).view().server(gone + 1)->release().empty())

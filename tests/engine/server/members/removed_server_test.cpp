@@ -18,17 +18,9 @@ struct Group {
         cluster.run_for(1s);
     }
     void remove(std::size_t server) {
-        Uuid id;
-        id.bytes[15] = static_cast<std::uint8_t>(server + 1);
-        schema::Request request;
-        request.mutable_remove_peer()->set_id(id.text());
-        const auto response = cluster.call(leader, request);
+        const auto response = cluster.call(leader, remove_by_id(server));
         EXPECT_EQ(failure_of(response), std::nullopt) << response.failure().message();
     }
-    [[nodiscard]] std::string role_of(std::size_t server) {
-        return cluster.server(server).raft_state().role();
-    }
-
     Cluster cluster;
     std::size_t leader;
     std::size_t gone = (leader + 1) % 3;
@@ -111,7 +103,7 @@ TEST(RemovedServer, hears_of_it_when_it_asks_the_leader_for_anything) {
         group.cluster.reconnect();
         (void)group.cluster.ask(group.gone, request);
         group.cluster.run_for(100ms);  // long before it would stand for an election
-        EXPECT_EQ(group.role_of(group.gone), "removed") << why;
+        EXPECT_EQ(group.cluster.role_of(group.gone), "removed") << why;
     }
 }
 

@@ -23,12 +23,6 @@ schema::Request passed_on(schema::Request request) {
     return request;
 }
 
-schema::Request transfer_to(std::uint64_t raft_id) {
-    schema::Request request;
-    request.mutable_transfer_leadership()->set_raft_id(raft_id);
-    return request;
-}
-
 TEST(Routing, a_leader_writes_once_it_is_ready_and_only_in_the_term_that_was_meant) {
     SeenGroup seen{{RaftId{1}}};
     seen.lead();
