@@ -54,16 +54,9 @@ TEST(InvalidText, a_fingerprint_is_repaired_before_it_is_sent) {
     schema::Node node = *host.config.node;
     node.set_name("caf\xe9");
     host.config.node = std::make_shared<const schema::Node>(node);
-    host.log.clear();
     host.restart_agent();
     host.advance(seconds{2});
-    std::string registered;
-    for (const Effect& effect : host.log) {
-        const auto* const sent = std::get_if<SendRequest>(&effect);
-        if (sent != nullptr && sent->request->has_register_node())
-            registered = sent->request->register_node().node().name();
-    }
-    EXPECT_EQ(registered, "caf\uFFFDE9");
+    EXPECT_EQ(host.registered_node.name(), "caf\uFFFDE9");
 }
 
 }  // namespace

@@ -547,9 +547,7 @@ private:
     void carry_out(const SignalTasks& effect) {
         for (const auto& [key, handle] : effect.tasks) EXPECT_EQ(handle, handle_of(key));
     }
-    void carry_out(const RunScripts& effect) {
-        EXPECT_EQ(effect.handle, handle_of(effect.key));
-    }
+    void carry_out(const RunScripts& effect) { EXPECT_EQ(effect.handle, handle_of(effect.key)); }
     void carry_out(const RunProbe& effect) {
         if (probes) happened.emplace_back(ProbeEnded{effect.key, {*probes}});
     }

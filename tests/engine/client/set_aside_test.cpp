@@ -115,13 +115,7 @@ void measure(ScriptedHost& host, std::uint64_t free_mib, std::uint64_t free_inod
 }
 
 std::string registered_problem(const ScriptedHost& host) {
-    std::string problem;
-    for (const Effect& effect : host.log) {
-        const auto* const sent = std::get_if<SendRequest>(&effect);
-        if (sent != nullptr && sent->request->has_register_node())
-            problem = schema::disk_problem(sent->request->register_node().node());
-    }
-    return problem;
+    return std::string{schema::disk_problem(host.registered_node)};
 }
 
 TEST(FullDisk, is_reported_until_twice_the_minimum_is_free) {

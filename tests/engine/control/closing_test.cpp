@@ -23,7 +23,8 @@ struct Stored {
 
 TEST(Closing, says_why) {
     Stored stored;
-    const auto entries = stored.close({{stored.harness.add_evaluation("web")}, {stored.harness.add_evaluation("web")}, {}});
+    const auto entries = stored.close(
+        {{stored.harness.add_evaluation("web")}, {stored.harness.add_evaluation("web")}, {}});
     ASSERT_EQ(entries.size(), 1U);
     const auto& closed = entries[0]->upsert_evaluations().evaluations();
     ASSERT_EQ(closed.size(), 2);
@@ -70,7 +71,8 @@ TEST(Closing, what_is_given_up_is_followed_up_unless_its_job_is_gone) {
 TEST(Closing, a_storm_of_them_takes_several_entries) {
     Stored stored;
     Endings endings;
-    for (int i = 0; i < 1500; ++i) endings.superseded.push_back(stored.harness.add_evaluation("web"));
+    for (int i = 0; i < 1500; ++i)
+        endings.superseded.push_back(stored.harness.add_evaluation("web"));
     const auto entries = stored.close(endings);
     ASSERT_EQ(entries.size(), 3U);
     EXPECT_EQ(entries[0]->upsert_evaluations().evaluations_size(), 728);

@@ -23,7 +23,8 @@ TEST(Heartbeats, time_to_live_stretches_with_the_number_of_nodes) {
     };
     for (const Row& row : rows) {
         Heartbeats heartbeats{Config{}, Prng{1}};
-        for (std::uint16_t i = 0; i < row.nodes; ++i) (void)heartbeats.heard_of(numbered_id(i), start);
+        for (std::uint16_t i = 0; i < row.nodes; ++i)
+            (void)heartbeats.heard_of(numbered_id(i), start);
         for (std::uint16_t i = 0; i < 100; ++i) {
             const Duration ttl = heartbeats.heard_of(numbered_id(0), start);
             EXPECT_GE(ttl, row.least) << row.why;

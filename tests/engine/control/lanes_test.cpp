@@ -222,8 +222,7 @@ TEST(LeaderLanes, plans_that_come_back_together_do_not_fill_a_node_twice) {
         wanted.nodes = {};
         led.compute(wanted);
     }
-    for (Orders orders = led.work(); !orders.proposals.empty();
-         orders = led.work()) {
+    for (Orders orders = led.work(); !orders.proposals.empty(); orders = led.work()) {
         for (const EntryPtr& entry : orders.proposals) led.apply_shared(entry);
     }
     EXPECT_EQ(led.view().usage(node_id(1)).allocations, 5);

@@ -26,8 +26,7 @@ public:
 
     // A new leader, who knows what the state says and nothing else.
     void elect() {
-        leader_.emplace(config_, state::StateConfig{}, Prng{++elections_}, state_.view(),
-                        moment());
+        leader_.emplace(config_, state::StateConfig{}, Prng{++elections_}, state_.view(), moment());
     }
 
     // The entry registers the job, and has its evaluation.

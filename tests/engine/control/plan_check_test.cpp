@@ -76,7 +76,8 @@ TEST_P(PlanCheck, the_status_of_a_deployment_is_not_for_a_plan_to_change) {
     const auto plan = harness.dry(harness.make_evaluation("agent", "system")).plan();
     ASSERT_EQ(plan.deployment().task_groups(0).desired_total(), 3);
     const auto change_to = [&](const char* status) {
-        harness.apply(entries::deployment_status_change(deployment->id(), status, "by an operator"));
+        harness.apply(
+            entries::deployment_status_change(deployment->id(), status, "by an operator"));
     };
     change_to("paused");
     const auto paused = check_plan(harness.view(), plan).plan;

@@ -5,6 +5,7 @@
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/deployment.pb.h"
 #include "tests/engine/scheduler/harness.hpp"
+#include "tests/engine/state/entries.hpp"
 
 namespace drover::control {
 namespace {
@@ -175,17 +176,12 @@ TEST(RolloutRules, one_that_nothing_may_replace_fails_it_early) {
 
 TEST(RolloutRules, a_paused_one_is_left_alone) {
     Rollout rollout{{}};
-    schema::Entry pause;
-    auto& status = *pause.mutable_change_deployment()->mutable_status();
-    status.set_deployment_id(rollout.deployment().id());
-    status.set_status("paused");
-    rollout.harness.apply(pause);
+    rollout.harness.apply(entries::deployment_status_change(rollout.deployment().id(), "paused"));
     rollout.judge(rollout.newest()[0], true);
     EXPECT_EQ(rollout.order(), nullptr);
     rollout.pass(60 * minute);
     EXPECT_EQ(rollout.order(), nullptr) << "its clock stands still";
-    status.set_status("running");
-    rollout.harness.apply(pause);
+    rollout.harness.apply(entries::deployment_status_change(rollout.deployment().id(), "running"));
     const EntryPtr order = rollout.order();
     ASSERT_NE(order, nullptr);
     EXPECT_TRUE(order->has_upsert_evaluations()) << "the deadline counts from the resumption";

@@ -23,8 +23,10 @@ struct ValueRow {
     const char* json;
 };
 
-inline void expect_values(std::initializer_list<ValueRow> rows, const EvaluationInputs& inputs = {}) {
-    for (const ValueRow& row : rows) EXPECT_EQ(evaluated_json(row.text, inputs), row.json) << row.text;
+inline void expect_values(std::initializer_list<ValueRow> rows,
+                          const EvaluationInputs& inputs = {}) {
+    for (const ValueRow& row : rows)
+        EXPECT_EQ(evaluated_json(row.text, inputs), row.json) << row.text;
 }
 
 }  // namespace drover::hcl

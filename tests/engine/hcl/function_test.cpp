@@ -201,7 +201,8 @@ TEST(Functions, what_the_host_has_yet_to_read_is_named_and_try_does_not_hide_it)
 TEST(Functions, files_can_be_disabled) {
     EvaluationInputs given = inputs();
     given.files_disabled = "filesystem function disabled";
-    EXPECT_EQ(evaluated_json(R"(file("a.txt"))", given), "error: file: filesystem function disabled");
+    EXPECT_EQ(evaluated_json(R"(file("a.txt"))", given),
+              "error: file: filesystem function disabled");
 }
 
 TEST(Functions, uuids_are_drawn_from_the_given_seed_only) {

@@ -49,12 +49,7 @@ struct LargeJobs : ::testing::Test {
     }
     state::StateView view() { return cluster->server(cluster->elect()).view(); }
     std::vector<state::AllocationPtr> live(const std::string& job) {
-        std::vector<state::AllocationPtr> rows;
-        const state::StateView now = view();
-        for (const auto& row : now.allocations_of({"default", job})) {
-            if (!row->terminal()) rows.push_back(row);
-        }
-        return rows;
+        return live_allocations(cluster->server(cluster->elect()), job);
     }
     state::EvaluationPtr evaluation(const std::string& raw_id) {
         return view().evaluation(state::to_uuid(raw_id));
@@ -288,12 +283,8 @@ TEST_F(LargeJobs, an_evaluation_that_crashed_a_server_twice_fails_and_the_others
 TEST_F(LargeJobs, a_follower_fails_such_an_evaluation_for_its_leader) {
     auto crashing = std::make_shared<schema::Evaluation>();
     crashing->set_id(node_id(9).raw());
-    cluster.emplace(Cluster::Options{3, [&](Config& config) {
-                                         config.interrupted_evaluations.assign(2, crashing->id());
-                                         auto self = *config.self;
-                                         self.set_schedulers(1);
-                                         config.self = std::make_shared<schema::ServerInfo>(self);
-                                     }});
+    cluster.emplace(Cluster::Options{
+        3, [&](Config& config) { config.interrupted_evaluations.assign(2, crashing->id()); }});
     const std::size_t leader = cluster->elect();
     cluster->run_for(2s);
     std::string description;

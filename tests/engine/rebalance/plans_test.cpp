@@ -47,9 +47,7 @@ TEST(RebalancePlan, constraints_and_ports_hold_at_the_target) {
     EXPECT_EQ(moves_with("${node.unique.name}", "distinct_property", "1"), 1);
     EXPECT_EQ(moves_with("${node.unique.name}", "!=", "4"), 0);
     EXPECT_EQ(moves_with("${node.datacenter}", "=", "zone-0"), 0);
-    const auto with_port = [](schema::Job& job) {
-        add_static_port(job, "http", 80);
-    };
+    const auto with_port = [](schema::Job& job) { add_static_port(job, "http", 80); };
     EXPECT_EQ(spread_plan(with_port).moves_size(), 1);
 }
 

@@ -15,9 +15,7 @@ namespace drover::regions {
 namespace {
 
 struct TestRegion {
-    TestRegion() {
-        apply(entries::level_change(state::newest_level));
-    }
+    TestRegion() { apply(entries::level_change(state::newest_level)); }
 
     bool apply(schema::Entry entry) {
         entry.set_type(static_cast<std::uint32_t>(entry.body_case()));

@@ -316,7 +316,7 @@ DeviceTrial some_trial(Prng& prng) {
             if (!prng.chance(1, 2)) continue;
             request.weights[g] = static_cast<std::int64_t>(prng.between(1, 3)) - 2;
             add_affinity(device, "${device.model}", trial.twin.groups[g].name,
-                 static_cast<int>(request.weights[g]));
+                         static_cast<int>(request.weights[g]));
         }
         trial.twin.requests.push_back(std::move(request));
     }

@@ -159,7 +159,8 @@ protected:
         return rows;
     }
     void pause() {
-        harness.apply(entries::deployment_status_change(harness.view().latest_deployment({"default", "api"})->id(), "paused"));
+        harness.apply(entries::deployment_status_change(
+            harness.view().latest_deployment({"default", "api"})->id(), "paused"));
     }
 
     Harness harness;

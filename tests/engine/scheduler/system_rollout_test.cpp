@@ -103,7 +103,8 @@ TEST(SystemRollout, goes_on_by_health_and_not_by_time) {
         EXPECT_EQ(world.live_of_version("agent", 1), changed);
         world.wall = world.wall + minute;
         world.look();
-        EXPECT_EQ(world.live_of_version("agent", 1), changed) << "what was placed has not said a word";
+        EXPECT_EQ(world.live_of_version("agent", 1), changed)
+            << "what was placed has not said a word";
         EXPECT_EQ(world.deployment()->status(), "running");
         world.settle();
     }

@@ -271,8 +271,9 @@ schema::Job job_with_wishes(Prng& prng) {
     resources.set_memory_mb(static_cast<std::int32_t>(prng.between(100, 900)));
     for (const char* rack : {"r0", "r1"}) {
         if (!prng.chance(1, 3)) continue;
-        add_affinity(job, "${meta.rack}", rack, static_cast<std::int32_t>(prng.between(1, 100)) *
-                            (prng.chance(1, 2) ? 1 : -1));
+        add_affinity(
+            job, "${meta.rack}", rack,
+            static_cast<std::int32_t>(prng.between(1, 100)) * (prng.chance(1, 2) ? 1 : -1));
     }
     if (!prng.chance(2, 3)) return job;
     auto& spread = *job.add_spreads();

@@ -425,10 +425,7 @@ TEST_F(Access, a_second_bootstrap_leaves_nothing_in_the_log) {
 }
 
 TEST_F(Access, a_lock_that_is_acquired_again_during_its_delay_has_its_whole_time) {
-    Request key;
-    key.mutable_change_root_key()->mutable_add()->set_id(node_id(200).raw());
-    key.mutable_change_root_key()->mutable_add()->set_material("for the host");
-    ASSERT_EQ(call(root, key).failure().message(), "");
+    ASSERT_NO_FATAL_FAILURE(add_root_key(200));
     const auto is_refused = [&](schema::VariableChange::Operation operation, const char* id) {
         Request request;
         request.mutable_change_variable()->set_operation(operation);

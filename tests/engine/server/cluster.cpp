@@ -261,4 +261,19 @@ void Cluster::deliver(std::size_t from, std::size_t to, PeerMessage message) {
     hosts_[to].inbox.emplace_back(PeerMessageReceived{raft::RaftId{from + 1}, std::move(message)});
 }
 
+std::function<void(Config&)> snapshot_every(std::uint64_t entries, std::uint64_t trailing) {
+    return [entries, trailing](Config& config) {
+        config.snapshot_threshold_entries = entries;
+        config.snapshot_trailing_entries = trailing;
+    };
+}
+
+std::vector<state::AllocationPtr> live_allocations(const Server& server, const std::string& job) {
+    std::vector<state::AllocationPtr> rows;
+    for (const auto& row : server.view().allocations_of({"default", job})) {
+        if (!row->terminal()) rows.push_back(row);
+    }
+    return rows;
+}
+
 }  // namespace drover::server

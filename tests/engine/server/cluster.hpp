@@ -131,4 +131,12 @@ private:
     std::uint64_t seed_ = 1;
 };
 
+// Configures servers to take a snapshot after so many entries, and to keep `trailing` of them.
+[[nodiscard]] std::function<void(Config&)> snapshot_every(std::uint64_t entries,
+                                                          std::uint64_t trailing);
+
+// Returns the job's allocations that have not ended.
+[[nodiscard]] std::vector<state::AllocationPtr> live_allocations(const Server& server,
+                                                                 const std::string& job);
+
 }  // namespace drover::server

@@ -99,9 +99,8 @@ TEST(Distance, leadership_is_handed_over) {
         SCOPED_TRACE(round_trip.count());
         Distant distant{round_trip};
         const std::size_t next = (distant.leader + 1) % 3;
-        schema::Request request;
-        request.mutable_transfer_leadership()->set_raft_id(next + 1);
-        const auto response = distant.cluster.call(3 - distant.leader - next, request);
+        const auto response =
+            distant.cluster.call(3 - distant.leader - next, transfer_to(next + 1));
         EXPECT_EQ(failure_of(response), std::nullopt) << response.failure().message();
         EXPECT_EQ(distant.cluster.leader(), next);
     }

@@ -15,10 +15,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-void snapshot_often(Config& config) {
-    config.snapshot_threshold_entries = 20;
-    config.snapshot_trailing_entries = 5;
-}
+const auto snapshot_often = snapshot_every(20, 5);
 
 void write_jobs(Cluster& cluster, int count) {
     for (int i = 0; i < count; ++i) {

@@ -54,11 +54,8 @@ void leave_much_to_do(Cluster& cluster) {
 
 std::size_t placed(Cluster& cluster) {
     std::size_t count = 0;
-    const auto view = cluster.server(0).view();
     for (int job = 0; job < jobs; ++job) {
-        for (const auto& row : view.allocations_of({"default", numbered_job(job)})) {
-            count += row->terminal() ? 0 : 1;
-        }
+        count += live_allocations(cluster.server(0), numbered_job(job)).size();
     }
     return count;
 }

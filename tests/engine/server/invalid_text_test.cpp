@@ -71,12 +71,7 @@ TEST(InvalidText, a_request_that_an_earlier_release_forwards_is_answered) {
 }
 
 TEST(InvalidText, the_leader_repairs_its_own_work_and_goes_on) {
-    Cluster cluster{{3, [](Config& config) {
-                         config.control.nodes_per_lane = 1;
-                         auto self = std::make_shared<schema::ServerInfo>(*config.self);
-                         self->set_schedulers(1);
-                         config.self = self;
-                     }}};
+    Cluster cluster{{3, [](Config& config) { config.control.nodes_per_lane = 1; }}};
     // Corrupt the followers' plans with a string that is cut inside a character.
     bool was_poisoned = false;
     const std::size_t leader = cluster.elect();

@@ -56,11 +56,9 @@ struct PlanningTest : ::testing::Test {
     static std::string name(int job) { return "job-" + std::to_string(job); }
     std::size_t placed(int from = 0) {
         std::size_t count = 0;
-        const auto view = cluster->server(cluster->elect()).view();
+        const Server& leader = cluster->server(cluster->elect());
         for (int job = from; job < from + jobs; ++job) {
-            for (const auto& row : view.allocations_of({"default", name(job)})) {
-                count += row->terminal() ? 0 : 1;
-            }
+            count += live_allocations(leader, name(job)).size();
         }
         return count;
     }

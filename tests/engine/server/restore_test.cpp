@@ -110,10 +110,7 @@ TEST(Restore, a_cluster_that_is_younger_than_the_file_takes_it_too) {
 }
 
 TEST(Restore, who_starts_again_or_comes_late_ends_with_the_same_state) {
-    Cluster cluster{{3, [](Config& config) {
-                         config.snapshot_threshold_entries = 20;
-                         config.snapshot_trailing_entries = 5;
-                     }}};
+    Cluster cluster{{3, snapshot_every(20, 5)}};
     cluster.elect();
     write_jobs(cluster, "old-", 3);
     const std::string file = cluster.call(cluster.elect(), save_request()).snapshot_file();
@@ -151,10 +148,7 @@ std::vector<schema::Request> in_pieces(const storage::SnapshotReader& file, std:
 }
 
 TEST(Restore, a_state_comes_back_in_pieces_whoever_leads_and_whoever_is_late) {
-    Cluster cluster{{3, [](Config& config) {
-                         config.snapshot_threshold_entries = 10;
-                         config.snapshot_trailing_entries = 2;
-                     }}};
+    Cluster cluster{{3, snapshot_every(10, 2)}};
     cluster.elect();
     write_jobs(cluster, "old-", 6);
     const std::string file = cluster.call(cluster.elect(), save_request()).snapshot_file();

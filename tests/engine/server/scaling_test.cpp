@@ -45,10 +45,7 @@ schema::GroupScaleStatus status(Cluster& cluster, std::size_t server, const std:
 }
 
 TEST(Scaling, every_server_tells_who_asked_for_which_count_also_after_a_new_start) {
-    Cluster cluster{{3, [](Config& config) {
-                         config.snapshot_threshold_entries = 5;
-                         config.snapshot_trailing_entries = 1;
-                     }}};
+    Cluster cluster{{3, snapshot_every(5, 1)}};
     const std::size_t leader = cluster.elect();
     cluster.call(leader, register_job(batch_job("web", 1)));
     const auto scaled = cluster.call(cluster.follower(), scale("web", 3));

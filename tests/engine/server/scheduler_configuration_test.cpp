@@ -21,10 +21,7 @@ schema::Request set(const Configuration& configuration) {
 }
 
 std::size_t placed(Cluster& cluster, const std::string& job) {
-    const auto view = cluster.server(cluster.elect()).view();
-    std::size_t count = 0;
-    for (const auto& row : view.allocations_of({"default", job})) count += !row->terminal();
-    return count;
+    return live_allocations(cluster.server(cluster.elect()), job).size();
 }
 
 TEST(SchedulerConfiguration, evaluations_wait_while_they_are_paused_also_under_a_new_leader) {

@@ -47,9 +47,7 @@ struct SeenGroup {
         apply(entry);
     }
     void add_row(std::uint64_t raft_id) { add_row(server_info(raft_id)); }
-    void set_level(std::uint32_t level) {
-        apply(entries::level_change(level));
-    }
+    void set_level(std::uint32_t level) { apply(entries::level_change(level)); }
     void mark(std::uint64_t raft_id, schema::Departure departure) {
         schema::Entry entry;
         entry.mutable_note_departure()->set_raft_id(raft_id);

@@ -33,12 +33,9 @@ TEST(ApplyReport, OrderAndEndsHoldFromLevelFourOn) {
         world.must(entries::level_change(level));
         world.place(make_allocation(1, "a"));
         const auto report = [&](const char* status, std::uint64_t sequence) {
-            schema::Entry entry;
-            schema::Allocation& one = *entry.mutable_update_allocations()->add_allocations();
-            one.set_id(allocation_id(1).raw());
-            one.set_client_status(status);
+            schema::Allocation one;
             one.set_report_sequence(sequence);
-            world.must(entry);
+            world.report(1, status, one);
         };
         const auto expect = [&](const char* at_four, const char* before) {
             EXPECT_EQ(world.allocation(1)->body.client_status(), level == 4 ? at_four : before);
@@ -156,13 +153,10 @@ TEST(ApplyReport, AClientsOwnReportDoesNotMakeItPullAgain) {
 TEST(ApplyReport, OnlyWhatAClientOwnsIsTakenFromIt) {
     Cluster world;
     world.place(make_allocation(1, "a"));
-    schema::Entry entry;
-    schema::Allocation& report = *entry.mutable_update_allocations()->add_allocations();
-    report.set_id(allocation_id(1).raw());
-    report.set_client_status("running");
+    schema::Allocation report;
     report.set_desired_status("stop");
     report.set_node_id(node_id(2).raw());
-    world.must(entry);
+    world.report(1, "running", report);
     EXPECT_EQ(world.allocation(1)->desired_status, DesiredStatus::run);
     EXPECT_EQ(world.allocation(1)->node_id, node_id(1));
 }
@@ -247,13 +241,10 @@ struct Rollout : Cluster {
         place(allocation, &deployment);
     }
     void health(std::uint32_t number, bool healthy) {
-        schema::Entry entry;
-        schema::Allocation& report = *entry.mutable_update_allocations()->add_allocations();
-        report.set_id(allocation_id(number).raw());
-        report.set_client_status("running");
-        report.mutable_deployment_status()->set_healthy(healthy);
-        report.mutable_deployment_status()->set_timestamp(wall_ns);
-        must(entry);
+        schema::Allocation details;
+        details.mutable_deployment_status()->set_healthy(healthy);
+        details.mutable_deployment_status()->set_timestamp(wall_ns);
+        report(number, "running", details);
     }
     schema::DeploymentState group() {
         return state.view().deployment(deployment_id(1))->task_groups(0);
@@ -263,13 +254,12 @@ struct Rollout : Cluster {
 TEST(ApplyReap, FromLevelFiveOnItSparesWhatCameIntoUseMeanwhile) {
     for (const std::uint32_t level : {4U, 5U}) {
         Rollout world;
-        schema::Entry entry;
-        entry.mutable_change_feature_level()->set_level(level);
-        world.must(entry);
+        world.must(entries::level_change(level));
         world.roll(1, false);
         world.report(1, "running");
         world.register_job(make_job("b", 1, "batch"), 2);
         world.evaluate(make_evaluation(2, "b", "complete"));
+        schema::Entry entry;
         schema::JobVersionTagging& tagging = *entry.mutable_tag_job_version();
         tagging.set_namespace_("default");
         tagging.set_job_id("b");
@@ -296,18 +286,13 @@ TEST(ApplyReap, FromLevelFiveOnItSparesWhatCameIntoUseMeanwhile) {
 TEST(ApplySummary, FromLevelFiveOnANewJobCountsTheChildrenOfItsPurgedNamesake) {
     for (const std::uint32_t level : {4U, 5U}) {
         World world;
-        schema::Entry entry;
-        entry.mutable_change_feature_level()->set_level(level);
-        world.must(entry);
+        world.must(entries::level_change(level));
         schema::Job parent = make_job("a", 1, "batch"), child = make_job("a/1", 1, "batch");
         parent.mutable_parameterized_job();
         child.set_parent_id("a");
         world.register_job(parent);
         world.register_job(child, 1);
-        entry.mutable_deregister_job()->set_namespace_("default");
-        entry.mutable_deregister_job()->set_job_id("a");
-        entry.mutable_deregister_job()->set_purge(true);
-        world.must(entry);
+        world.must(entries::job_purge("a"));
         world.register_job(parent);
         EXPECT_EQ(world.state.view().job_summary(job_key("a"))->children().pending(),
                   level == 5 ? 1 : 0);
@@ -366,10 +351,7 @@ TEST(ApplyDeployment, PromotionAndHealthWithoutADeploymentAreRefused) {
 TEST(ApplyDeployment, SuccessMarksTheJobVersionStableAndIsFinal) {
     Rollout world;
     world.roll(1, false);
-    schema::Entry entry;
-    auto& status = *entry.mutable_change_deployment()->mutable_status();
-    status.set_deployment_id(deployment_id(1).raw());
-    status.set_status("successful");
+    const auto entry = entries::deployment_status_change(deployment_id(1).raw(), "successful");
     world.must(entry);
     EXPECT_TRUE(world.state.view().job(job_key("a"))->stable());
     EXPECT_TRUE(world.state.view().job_version(job_key("a"), 0)->stable());

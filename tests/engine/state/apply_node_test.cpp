@@ -95,7 +95,8 @@ TEST(ApplyNode, RefusalsNameTheFieldAndTheRemedyAndChangeNothing) {
     World world;
     world.register_node(1);
     Digest before = world.state.digest();
-    EXPECT_EQ(world.apply(entries::node_status_change(node_id(2), "ready")).error.code, Errc::not_found);
+    EXPECT_EQ(world.apply(entries::node_status_change(node_id(2), "ready")).error.code,
+              Errc::not_found);
     ApplyResult odd = world.apply(entries::node_status_change(node_id(1), "sleepy"));
     EXPECT_EQ(odd.outcome, Applied::refused);
     EXPECT_EQ(odd.error.message,
@@ -123,7 +124,8 @@ TEST(ApplyNode, TenEventsAreKept) {
     World world;
     world.register_node(1);
     for (int i = 0; i < 15; ++i) {
-        schema::Entry entry = entries::node_status_change(node_id(1), i % 2 == 0 ? "ready" : "down");
+        schema::Entry entry =
+            entries::node_status_change(node_id(1), i % 2 == 0 ? "ready" : "down");
         entry.mutable_change_node_status()->mutable_event()->set_message(std::to_string(i));
         world.must(entry);
     }

@@ -36,12 +36,9 @@ struct Shop : World {
     void tell(std::uint32_t number, schema::ServiceReport services,
               const std::string& status = "running") {
         if (services.sequence() == 0) services.set_sequence(next);
-        schema::Entry entry;
-        schema::Allocation& told = *entry.mutable_update_allocations()->add_allocations();
-        told.set_id(allocation_id(number).raw());
-        told.set_client_status(status);
+        schema::Allocation told;
         *told.mutable_service_report() = std::move(services);
-        must(entry);
+        report(number, status, told);
     }
     static schema::ServiceReport offer(std::uint32_t number, const std::string& name = "web",
                                        Instance::Health health = Instance::PASSING) {

@@ -52,9 +52,11 @@ inline schema::Entry deployment_status_change(const std::string& raw_id, const s
     return entry;
 }
 
-inline schema::Entry client_report(const Uuid& allocation, const std::string& client_status) {
+// `details` holds whatever else the client reports.
+inline schema::Entry client_report(const Uuid& allocation, const std::string& client_status,
+                                   const schema::Allocation& details = {}) {
     schema::Entry entry;
-    schema::Allocation& report = *entry.mutable_update_allocations()->add_allocations();
+    schema::Allocation& report = *entry.mutable_update_allocations()->add_allocations() = details;
     report.set_id(allocation.raw());
     report.set_client_status(client_status);
     return entry;

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "engine/schema/entry.pb.h"
+#include "engine/schema/request.pb.h"
 #include "engine/state/query/query.hpp"
 #include "engine/state/state.hpp"
 #include "tests/engine/state/entries.hpp"
@@ -143,8 +144,9 @@ struct World {
         allocation.set_client_status(client_status);
         must(std::move(entry));
     }
-    void report(std::uint32_t number, const std::string& client_status) {
-        must(entries::client_report(allocation_id(number), client_status));
+    void report(std::uint32_t number, const std::string& client_status,
+                const schema::Allocation& details = {}) {
+        must(entries::client_report(allocation_id(number), client_status, details));
     }
     void evaluate(schema::Evaluation evaluation) {
         schema::Entry entry;

@@ -86,7 +86,8 @@ RC_GTEST_PROP(NodeWork, KnowsAtLeastTheLatestTwoHundred, (std::uint64_t seed)) {
     Pair pair;
     for (std::uint64_t i = 0; i < 300; ++i) pair.change(numbered_id(i), 2 + i);
     const std::uint64_t known = pair.twin.newest;
-    for (std::uint64_t i = 0; i < 200; ++i) pair.change(numbered_id(prng.below(600)), known + 1 + i / 3);
+    for (std::uint64_t i = 0; i < 200; ++i)
+        pair.change(numbered_id(prng.below(600)), known + 1 + i / 3);
     RC_ASSERT(pair.work.knows_since(known));
     pair.compare();  // and of what it has forgotten it does not say that it knows it
 }

@@ -135,8 +135,7 @@ TEST(Query, AFilterThatCannotBeAnsweredIsRefusedNotIgnored) {
     schema::Query list;
     list.mutable_list_jobs();
     list.set_filter("Colour == red");
-    EXPECT_EQ(world.ask(list).failure().code(),
-              static_cast<std::uint32_t>(Errc::invalid_argument));
+    EXPECT_EQ(world.ask(list).failure().code(), static_cast<std::uint32_t>(Errc::invalid_argument));
     schema::Query one;
     one.set_job("web");
     one.set_filter("ID == web");
@@ -173,12 +172,9 @@ TEST(QueryAllocations, OneAllocationEmbedsItsJob) {
 // They are stored without their texts (engine/schema/objects/task_events.hpp).
 TEST(QueryAllocations, EventsOfTasksAreShownWithTheirTexts) {
     Placed world;
-    schema::Entry entry;
-    auto& report = *entry.mutable_update_allocations()->add_allocations();
-    report.set_id(allocation_id(3).raw());
-    report.set_client_status("running");
+    schema::Allocation report;
     report.add_task_states()->add_events()->set_type("Started");
-    world.must(std::move(entry));
+    world.report(3, "running", report);
     schema::Query one, list;
     one.set_allocation(allocation_id(3).raw());
     list.mutable_job_allocations()->set_job_id("a");

@@ -37,9 +37,7 @@ struct Scaled : World {
         *entry.mutable_register_job()->mutable_scaling() = note("a", "changed", count);
         must(entry);
     }
-    void deregister(bool purge) {
-        must(purge ? entries::job_purge("a") : entries::job_stop("a"));
-    }
+    void deregister(bool purge) { must(purge ? entries::job_purge("a") : entries::job_stop("a")); }
     [[nodiscard]] schema::GroupScaleStatus group() const {
         return scale_status(state.view(), *state.view().job(job_key("a"))).task_groups(0);
     }

@@ -23,10 +23,7 @@ protected:
 
     // Reports that the allocation's task waits for a restart after this event.
     void restart_after(std::uint32_t number, const schema::TaskEvent& event) {
-        schema::Entry entry;
-        schema::Allocation& report = *entry.mutable_update_allocations()->add_allocations();
-        report.set_id(state::testing::allocation_id(number).raw());
-        report.set_client_status("pending");
+        schema::Allocation report;
         schema::TaskState& task = *report.add_task_states();
         task.set_task("server");
         task.set_state("pending");
@@ -35,7 +32,7 @@ protected:
         restart.set_type("Restarting");
         restart.set_time(1000);
         restart.set_start_delay(500);
-        world_.must(entry);
+        world_.report(number, "pending", report);
     }
 
     // Drains the node, and marks one of its allocations for migration.

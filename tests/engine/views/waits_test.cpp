@@ -39,10 +39,7 @@ protected:
     // Each task is given by its name and its state.
     void report(std::uint32_t number, const std::string& status, const Parameters& tasks,
                 std::optional<bool> checks_pass = std::nullopt) {
-        schema::Entry entry;
-        schema::Allocation& update = *entry.mutable_update_allocations()->add_allocations();
-        update.set_id(allocation_id(number).raw());
-        update.set_client_status(status);
+        schema::Allocation update;
         update.mutable_deployment_status()->set_healthy(true);
         for (const auto& [name, state] : tasks) {
             schema::TaskState& task = *update.add_task_states();
@@ -59,7 +56,7 @@ protected:
             results.set_failing(*checks_pass ? "" : "check \"ready\"");
             results.set_since(now());
         }
-        world_.must(entry);
+        world_.report(number, status, update);
     }
 
     void run(std::uint32_t number, int index, std::uint32_t node = 1) {

@@ -81,10 +81,7 @@ TEST(Leaving, a_server_that_left_stays_out_until_it_restarts) {
 
 // The server's own log may not show the removal, because it may have stopped before receiving it.
 TEST(Leaving, a_server_that_left_also_rejoins_from_a_snapshot) {
-    Cluster cluster{{.servers = 3, .configure = [](Config& config) {
-                         config.snapshot_threshold_entries = 10;
-                         config.snapshot_trailing_entries = 1;
-                     }}};
+    Cluster cluster{{.servers = 3, .configure = snapshot_every(10, 1)}};
     const std::size_t leader = cluster.elect();
     const std::size_t goes = (leader + 1) % 3;
     ASSERT_EQ(failure_of(cluster.call(goes, leave(goes))), std::nullopt);

@@ -265,10 +265,7 @@ TEST(RemovePeer, what_a_removed_server_is_told_survives_the_wire) {
 // As one who was added does: no row of it is left behind in a snapshot, and none in a rebuilt
 // state.
 TEST(RemovePeer, servers_that_start_from_the_log_or_from_a_snapshot_agree) {
-    Cluster cluster{{.servers = 5, .configure = [](Config& config) {
-                         config.snapshot_threshold_entries = 20;
-                         config.snapshot_trailing_entries = 2;
-                     }}};
+    Cluster cluster{{.servers = 5, .configure = snapshot_every(20, 2)}};
     const std::size_t leader = cluster.elect();
     const std::size_t late = (leader + 1) % 5;
     cluster.crash(late);
