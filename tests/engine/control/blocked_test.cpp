@@ -174,7 +174,8 @@ TEST(Unblocking, as_many_plans_are_made_as_there_is_room_for) {
 
     const std::size_t before = led.plans();
     const auto view = led.view();
-    led.apply(entries::client_report((*view.allocations_of({"default", "full"}).begin())->id, "complete"));
+    led.apply(entries::client_report((*view.allocations_of({"default", "full"}).begin())->id,
+                                     "complete"));
     led.settle();
     EXPECT_EQ(live_count(led), 7U + 4U);
     EXPECT_EQ(led.plans() - before, 4U) << "1000 MHz came free, and each asks for 250";
@@ -198,7 +199,8 @@ TEST(Unblocking, room_that_was_offered_in_vain_is_offered_to_the_others) {
     led.apply(led.registration(sized_job("last", 1, 4000)));
     led.settle();
     const auto view = led.view();
-    led.apply(entries::client_report((*view.allocations_of({"default", "full"}).begin())->id, "complete"));
+    led.apply(entries::client_report((*view.allocations_of({"default", "full"}).begin())->id,
+                                     "complete"));
     led.settle();
     EXPECT_FALSE(led.view().allocations_of({"default", "last"}).empty());
 }
@@ -212,7 +214,8 @@ TEST(Unblocking, new_leader_wakes_what_the_one_before_had_woken) {
     led.apply(led.registration(sized_job("waits", 1, 4000)));
     led.settle();
     const auto view = led.view();
-    led.apply(entries::client_report((*view.allocations_of({"default", "full"}).begin())->id, "complete"));
+    led.apply(entries::client_report((*view.allocations_of({"default", "full"}).begin())->id,
+                                     "complete"));
     led.elect();
     led.settle();
     EXPECT_EQ(live_count(led), 1U);
