@@ -8,7 +8,9 @@
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/job.pb.h"
 #include "tests/engine/control/led.hpp"
+#include "tests/engine/numbered_id.hpp"
 #include "tests/engine/scheduler/harness.hpp"
+#include "tests/engine/state/entries.hpp"
 
 namespace drover::control::testing {
 namespace {
@@ -24,15 +26,9 @@ struct Shape {
     const char* trigger = "queued-allocs";
 };
 
-Uuid uuid(std::uint32_t number) {
-    Uuid id;
-    id.bytes[15] = static_cast<std::uint8_t>(number);
-    return id;
-}
-
 EvaluationPtr evaluation(const Shape& shape) {
     auto made = std::make_shared<schema::Evaluation>();
-    made->set_id(uuid(shape.number).raw());
+    made->set_id(numbered_id(shape.number).raw());
     made->set_namespace_("default");
     made->set_job_id(shape.job);
     made->set_type("service");
@@ -131,10 +127,10 @@ TEST_F(OneNode, job_keeps_only_the_evaluation_that_saw_most) {
     EXPECT_EQ(blocked.count(), 1U);
     const auto duplicates = blocked.take_duplicates();
     ASSERT_EQ(duplicates.size(), 2U);
-    EXPECT_EQ(id_of(*duplicates[0]), uuid(1));
-    EXPECT_EQ(id_of(*duplicates[1]), uuid(3));
+    EXPECT_EQ(id_of(*duplicates[0]), numbered_id(1));
+    EXPECT_EQ(id_of(*duplicates[1]), numbered_id(3));
     blocked.node_changed(node_id(1), 9, {});
-    EXPECT_EQ(id_of(*blocked.take_woken(harness.view()).front()), uuid(2));
+    EXPECT_EQ(id_of(*blocked.take_woken(harness.view()).front()), numbered_id(2));
 }
 
 TEST_F(OneNode, those_out_of_attempts_wait_for_time_alone) {
@@ -143,7 +139,7 @@ TEST_F(OneNode, those_out_of_attempts_wait_for_time_alone) {
     blocked.retry_failed();
     const auto woken = blocked.take_woken(harness.view());
     ASSERT_EQ(woken.size(), 1U);
-    EXPECT_EQ(id_of(*woken.front()), uuid(2));
+    EXPECT_EQ(id_of(*woken.front()), numbered_id(2));
 }
 
 // ---- with a leader
@@ -152,22 +148,6 @@ schema::Job sized_job(const std::string& id, int count, int cpu) {
     auto job = make_job(id, count, "batch");
     group_of(job).mutable_tasks(0)->mutable_resources()->set_cpu(cpu);
     return job;
-}
-
-schema::Entry registration(schema::Job job, Led& led) {
-    schema::Entry entry;
-    auto& body = *entry.mutable_register_job();
-    *body.mutable_evaluation() = new_evaluation({Led::start, led.ids()}, job, "job-register");
-    *body.mutable_job() = std::move(job);
-    return entry;
-}
-
-schema::Entry ending(const state::AllocationRow& row) {
-    schema::Entry entry;
-    auto& allocation = *entry.mutable_update_allocations()->add_allocations();
-    allocation.set_id(row.id.raw());
-    allocation.set_client_status("complete");
-    return entry;
 }
 
 std::size_t live_count(const Led& led) {
@@ -181,12 +161,12 @@ TEST(Unblocking, as_many_plans_are_made_as_there_is_room_for) {
     Harness harness;
     harness.add_nodes(2);
     Led led{harness.view()};
-    led.apply(registration(sized_job("full", 8, 1000), led));
+    led.apply(led.registration(sized_job("full", 8, 1000)));
     led.settle();
     for (int i = 0; i < 100; ++i) {
         auto job = sized_job("waits-" + std::to_string(i), 1, 250);
         job.set_priority(i == 70 ? 60 : 50);
-        led.apply(registration(std::move(job), led));
+        led.apply(led.registration(std::move(job)));
     }
     led.settle();
     ASSERT_EQ(live_count(led), 8U);
@@ -194,7 +174,8 @@ TEST(Unblocking, as_many_plans_are_made_as_there_is_room_for) {
 
     const std::size_t before = led.plans();
     const auto view = led.view();
-    led.apply(ending(**view.allocations_of({"default", "full"}).begin()));
+    led.apply(entries::client_report((*view.allocations_of({"default", "full"}).begin())->id,
+                                     "complete"));
     led.settle();
     EXPECT_EQ(live_count(led), 7U + 4U);
     EXPECT_EQ(led.plans() - before, 4U) << "1000 MHz came free, and each asks for 250";
@@ -208,22 +189,18 @@ TEST(Unblocking, room_that_was_offered_in_vain_is_offered_to_the_others) {
     harness.add_nodes(1);
     Led led{harness.view()};
     auto full = sized_job("full", 1, 4000);
-    *group_of(full).add_networks()->add_reserved_ports() = [] {
-        schema::Port port;
-        port.set_label("http");
-        port.set_value(8080);
-        return port;
-    }();
-    led.apply(registration(std::move(full), led));
+    add_static_port(full, "http", 8080);
+    led.apply(led.registration(std::move(full)));
     for (int i = 0; i < 40; ++i) {
         auto job = sized_job("picky-" + std::to_string(i), 1, 4000);
         add_constraint(job, "${node.unique.name}", "=", "another");
-        led.apply(registration(std::move(job), led));
+        led.apply(led.registration(std::move(job)));
     }
-    led.apply(registration(sized_job("last", 1, 4000), led));
+    led.apply(led.registration(sized_job("last", 1, 4000)));
     led.settle();
     const auto view = led.view();
-    led.apply(ending(**view.allocations_of({"default", "full"}).begin()));
+    led.apply(entries::client_report((*view.allocations_of({"default", "full"}).begin())->id,
+                                     "complete"));
     led.settle();
     EXPECT_FALSE(led.view().allocations_of({"default", "last"}).empty());
 }
@@ -232,12 +209,13 @@ TEST(Unblocking, new_leader_wakes_what_the_one_before_had_woken) {
     Harness harness;
     harness.add_nodes(1);
     Led led{harness.view()};
-    led.apply(registration(sized_job("full", 1, 4000), led));
+    led.apply(led.registration(sized_job("full", 1, 4000)));
     led.settle();
-    led.apply(registration(sized_job("waits", 1, 4000), led));
+    led.apply(led.registration(sized_job("waits", 1, 4000)));
     led.settle();
     const auto view = led.view();
-    led.apply(ending(**view.allocations_of({"default", "full"}).begin()));
+    led.apply(entries::client_report((*view.allocations_of({"default", "full"}).begin())->id,
+                                     "complete"));
     led.elect();
     led.settle();
     EXPECT_EQ(live_count(led), 1U);
@@ -260,9 +238,7 @@ schema::Job random_job(int number, Prng& prng) {
     if (prng.chance(1, 4)) add_constraint(job, "", "distinct_hosts", "true");
     if (prng.chance(1, 4)) add_constraint(job, "${meta.rack}", "distinct_property", "");
     if (prng.chance(1, 5)) {
-        auto& port = *group_of(job).add_networks()->add_reserved_ports();
-        port.set_label("http");
-        port.set_value(8080);
+        add_static_port(job, "http", 8080);
     }
     return job;
 }
@@ -274,32 +250,21 @@ schema::Entry random_end(const Led& led, Prng& prng) {
         if (!row->terminal() || !row->client_terminal()) live.push_back(row);
     }
     if (live.empty()) return {};
-    return ending(*live[prng.below(live.size())]);
+    return entries::client_report(live[prng.below(live.size())]->id, "complete");
 }
 
 schema::Entry random_entry(Led& led, int number, Prng& prng) {
-    schema::Entry entry;
-    const auto id = node_id(static_cast<std::uint32_t>(prng.between(1, property_nodes))).raw();
+    const Uuid id = node_id(static_cast<std::uint32_t>(prng.between(1, property_nodes)));
     switch (prng.below(8)) {
         case 0:
-            entry.mutable_change_node_eligibility()->set_node_id(id);
-            entry.mutable_change_node_eligibility()->set_eligibility(
-                prng.chance(1, 3) ? "ineligible" : "eligible");
-            return entry;
+            return entries::eligibility_change(id, prng.chance(1, 3) ? "ineligible" : "eligible");
         case 1:
         case 2:
         case 3:
             return random_end(led, prng);
         default:
-            return registration(random_job(number % 12, prng), led);
+            return led.registration(random_job(number % 12, prng));
     }
-}
-
-schema::Entry everybody_eligible(std::uint32_t node) {
-    schema::Entry entry;
-    entry.mutable_change_node_eligibility()->set_node_id(node_id(node).raw());
-    entry.mutable_change_node_eligibility()->set_eligibility("eligible");
-    return entry;
 }
 
 void nobody_waits_in_vain(const Led& led) {
@@ -333,7 +298,7 @@ void check_random_history(std::uint64_t seed) {
     led.settle();
     nobody_waits_in_vain(led);
     for (std::uint32_t node = 1; node <= property_nodes; ++node) {
-        led.apply(everybody_eligible(node));
+        led.apply(entries::eligibility_change(node_id(node), "eligible"));
     }
     led.settle();
     nobody_waits_in_vain(led);

@@ -8,6 +8,7 @@
 #include "engine/schema/job.pb.h"
 #include "tests/engine/control/led.hpp"
 #include "tests/engine/scheduler/harness.hpp"
+#include "tests/engine/state/entries.hpp"
 
 namespace drover::control::testing {
 namespace {
@@ -30,11 +31,7 @@ schema::Job job_of(const std::string& id, int count, std::int64_t mhz) {
 }
 
 void register_job(Led& led, schema::Job job) {
-    schema::Entry entry;
-    auto& body = *entry.mutable_register_job();
-    *body.mutable_evaluation() = new_evaluation({Led::start, led.ids()}, job, "job-register");
-    *body.mutable_job() = std::move(job);
-    led.apply(std::move(entry));
+    led.apply(led.registration(std::move(job)));
     led.settle();
 }
 
@@ -59,11 +56,8 @@ state::StateView full_fleet(std::int64_t waiting) {
 }
 
 schema::Entry one_node_frees(const state::StateView& view) {
-    schema::Entry entry;
-    auto& allocation = *entry.mutable_update_allocations()->add_allocations();
-    allocation.set_id((*view.allocations_of({"default", "full"}).begin())->id.raw());
-    allocation.set_client_status("complete");
-    return entry;
+    const auto full = view.allocations_of({"default", "full"});
+    return entries::client_report((*full.begin())->id, "complete");
 }
 
 void unblock(benchmark::State& bench) {

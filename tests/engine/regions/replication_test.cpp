@@ -8,17 +8,14 @@
 #include "engine/schema/request.pb.h"
 #include "engine/state/query/query.hpp"
 #include "engine/state/rules/global_rows.hpp"
+#include "tests/engine/state/entries.hpp"
 #include "tests/engine/state/random_entries.hpp"
 
 namespace drover::regions {
 namespace {
 
 struct TestRegion {
-    TestRegion() {
-        schema::Entry entry;
-        entry.mutable_change_feature_level()->set_level(state::newest_level);
-        apply(entry);
-    }
+    TestRegion() { apply(entries::level_change(state::newest_level)); }
 
     bool apply(schema::Entry entry) {
         entry.set_type(static_cast<std::uint32_t>(entry.body_case()));

@@ -17,11 +17,13 @@
 #include "engine/schema/entry.pb.h"
 #include "engine/schema/objects/placement_batch.hpp"
 #include "engine/state/state.hpp"
+#include "tests/engine/state/entries.hpp"
 
 namespace drover::scheduler::testing {
 
 constexpr Duration second = std::chrono::seconds{1};
 constexpr Duration minute = std::chrono::minutes{1};
+constexpr Duration hour = std::chrono::hours{1};
 
 inline Uuid node_id(std::uint32_t number) {
     Uuid id;
@@ -105,6 +107,23 @@ inline void add_constraint(schema::Job& job, const std::string& left, const std:
     constraint.set_r_target(right);
 }
 
+// The owner is a job or a request for devices.
+template <class Owner>
+void add_affinity(Owner& owner, const std::string& left, const std::string& right, int weight) {
+    auto& affinity = *owner.add_affinities();
+    affinity.set_l_target(left);
+    affinity.set_operand("=");
+    affinity.set_r_target(right);
+    affinity.set_weight(weight);
+}
+
+inline schema::Port& add_static_port(schema::Job& job, const std::string& label, int number) {
+    auto& port = *group_of(job).add_networks()->add_reserved_ports();
+    port.set_label(label);
+    port.set_value(number);
+    return port;
+}
+
 // Rolling updates, watched by a deployment.
 inline void set_update(schema::Job& job, int max_parallel, int canary = 0) {
     auto& update = *group_of(job).mutable_update();
@@ -137,16 +156,10 @@ public:
         for (std::uint32_t number = 1; number <= count; ++number) add(make_node(number));
     }
     void set_status(std::uint32_t node, const std::string& status) {
-        schema::Entry entry;
-        entry.mutable_change_node_status()->set_node_id(node_id(node).raw());
-        entry.mutable_change_node_status()->set_status(status);
-        apply(std::move(entry));
+        apply(entries::node_status_change(node_id(node), status));
     }
     void set_eligibility(std::uint32_t node, const std::string& eligibility) {
-        schema::Entry entry;
-        entry.mutable_change_node_eligibility()->set_node_id(node_id(node).raw());
-        entry.mutable_change_node_eligibility()->set_eligibility(eligibility);
-        apply(std::move(entry));
+        apply(entries::eligibility_change(node_id(node), eligibility));
     }
     void register_job(schema::Job job) {
         schema::Entry entry;
@@ -154,12 +167,7 @@ public:
         apply(std::move(entry));
     }
     void deregister(const std::string& id, bool purge = false) {
-        schema::Entry entry;
-        auto& body = *entry.mutable_deregister_job();
-        body.set_namespace_("default");
-        body.set_job_id(id);
-        body.set_purge(purge);
-        apply(std::move(entry));
+        apply(purge ? entries::job_purge(id) : entries::job_stop(id));
     }
 
     [[nodiscard]] schema::Evaluation make_evaluation(const std::string& job,
@@ -175,6 +183,14 @@ public:
         evaluation.set_status("pending");
         return evaluation;
     }
+    // Stores a pending evaluation, as a leader finds it.
+    state::EvaluationPtr add_evaluation(const std::string& job) {
+        schema::Entry entry;
+        *entry.mutable_upsert_evaluations()->add_evaluations() = make_evaluation(job);
+        apply(entry);
+        return view().evaluation(state::to_uuid(entry.upsert_evaluations().evaluations(0).id()));
+    }
+
     // What the scheduler would do; nothing is committed.
     [[nodiscard]] schema::SchedulerOutput dry(const schema::Evaluation& evaluation) {
         PlanInputs inputs;
@@ -223,6 +239,12 @@ public:
         std::erase_if(rows, [](const auto& row) { return row->terminal(); });
         return rows;
     }
+    [[nodiscard]] std::size_t live_of_version(const std::string& job, std::uint64_t version) const {
+        std::size_t count = 0;
+        for (const auto& row : live(job)) count += row->body.job_version() == version ? 1U : 0U;
+        return count;
+    }
+
     [[nodiscard]] state::AllocationPtr named(const std::string& job, std::string_view name) const {
         for (const auto& row : live(job)) {
             if (row->body.name() == name) return row;
@@ -261,6 +283,13 @@ public:
             });
         }
     }
+    // Runs the job, and evaluates it again once its new allocations are healthy.
+    void deploy(const schema::Job& job) {
+        run(job);
+        make_healthy(job.id());
+        evaluate(job.id());
+    }
+
     void transition(const state::AllocationPtr& row,
                     const std::function<void(schema::DesiredTransition&)>& set) {
         schema::Entry entry;

@@ -2,6 +2,7 @@
 // `remedy` test that no wait is missing, and that its command ends it.
 #include "engine/state/features.hpp"
 #include "engine/views/waits/remedies.hpp"
+#include "tests/engine/state/entries.hpp"
 #include "tests/engine/views/fixture.hpp"
 
 namespace drover::views::testing {
@@ -38,10 +39,7 @@ protected:
     // Each task is given by its name and its state.
     void report(std::uint32_t number, const std::string& status, const Parameters& tasks,
                 std::optional<bool> checks_pass = std::nullopt) {
-        schema::Entry entry;
-        schema::Allocation& update = *entry.mutable_update_allocations()->add_allocations();
-        update.set_id(allocation_id(number).raw());
-        update.set_client_status(status);
+        schema::Allocation update;
         update.mutable_deployment_status()->set_healthy(true);
         for (const auto& [name, state] : tasks) {
             schema::TaskState& task = *update.add_task_states();
@@ -58,7 +56,7 @@ protected:
             results.set_failing(*checks_pass ? "" : "check \"ready\"");
             results.set_since(now());
         }
-        world_.must(entry);
+        world_.report(number, status, update);
     }
 
     void run(std::uint32_t number, int index, std::uint32_t node = 1) {
@@ -115,11 +113,7 @@ TEST_F(Waits, TheStopOfAPurgedJobIsStillListed) {
     register_shop(1);
     run(1, 0);
     world().stop(1);
-    schema::Entry entry;
-    entry.mutable_deregister_job()->set_namespace_("default");
-    entry.mutable_deregister_job()->set_job_id("shop");
-    entry.mutable_deregister_job()->set_purge(true);
-    world().must(entry);
+    world().must(entries::job_purge("shop"));
     EXPECT_EQ(column(waits(), "Rows", "Subject"), Lines{"the stop of shop.web[0]"});
 }
 
@@ -140,9 +134,7 @@ TEST_F(Waits, ADrainNamesTheInstanceThatHasFailedOnAnotherNode) {
 }
 
 TEST_F(Waits, AJobIsDownSinceItsLastInstanceStoppedServing) {
-    schema::Entry entry;
-    entry.mutable_change_feature_level()->set_level(state::serving_level);
-    world().must(entry);
+    world().must(entries::level_change(state::serving_level));
     register_shop(2);
     for (const std::uint32_t number : {1U, 2U}) {
         place(number, static_cast<int>(number) - 1);
