@@ -4,6 +4,7 @@
 
 #include "engine/base/duration.hpp"
 #include "engine/base/near.hpp"
+#include "engine/base/numbers.hpp"
 
 namespace drover::agent::cli {
 namespace {

@@ -2,7 +2,7 @@
 // =false. Flags may stand before or after positional arguments; "--" ends them.
 #pragma once
 
-#include <charconv>
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
@@ -30,15 +30,7 @@ struct FlagSpec {
 // "a, b" and "c" are three words. Empty ones are left out.
 [[nodiscard]] std::vector<std::string> split_at_commas(const std::vector<std::string>& values);
 
-// Returns nothing unless all of the text is a decimal number that fits.
-template <class Number>
-[[nodiscard]] std::optional<Number> parse_number(std::string_view text) {
-    Number number{};
-    const auto [stop, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-    if (error != std::errc{} || stop != text.data() + text.size()) return std::nullopt;
-    return number;
-}
-// The same for a number that is 0 or more.
+// Returns nothing unless all of the text is a decimal number that is 0 or more.
 [[nodiscard]] std::optional<std::int64_t> parse_count(std::string_view text);
 // Takes the words of Go's strconv.ParseBool.
 [[nodiscard]] std::optional<bool> parse_truth(std::string_view text);

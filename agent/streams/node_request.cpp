@@ -44,6 +44,13 @@ FileRequest read(const wire::ReadFile& message) {
     return request;
 }
 
+// A wish crosses the wire as its number.
+static_assert(int{wire::ChangeHours::PAUSE} ==
+                  static_cast<int>(TaskRequest::ScheduleOverride::pause) &&
+              int{wire::ChangeHours::RUN} == static_cast<int>(TaskRequest::ScheduleOverride::run) &&
+              int{wire::ChangeHours::SCHEDULED} ==
+                  static_cast<int>(TaskRequest::ScheduleOverride::scheduled));
+
 // Returns nullopt for any other kind of request.
 std::optional<TaskRequest> read_task_request(const Uuid& allocation,
                                              const wire::NodeRequest& message) {

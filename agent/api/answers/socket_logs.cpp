@@ -1,7 +1,7 @@
 #include "agent/api/answers/socket_logs.hpp"
 
-#include "agent/api/http/number_in.hpp"
 #include "engine/base/base64.hpp"
+#include "engine/base/numbers.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/views/feeds.hpp"
 #include "io/runtime/clock.hpp"
@@ -19,7 +19,7 @@ Result<FileRequest> followed_log(const io::HttpRequest& request) {
         } else if (name == "type") {
             log.stream = value;
         } else if (name == "offset") {
-            log.offset = number_in<std::int64_t>(value).value_or(-1);
+            log.offset = parse_number<std::int64_t>(value).value_or(-1);
         } else if (name != "region") {
             return fail(Errc::invalid_argument, "a subscription to a log has no parameter " +
                                                     drover::quoted(name) +

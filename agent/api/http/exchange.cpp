@@ -4,11 +4,11 @@
 #include <array>
 
 #include "agent/api/http/cors.hpp"
-#include "agent/api/http/number_in.hpp"
 #include "agent/api/http/web_interface.hpp"
 #include "agent/api/json/page_token.hpp"
 #include "drivers/shared/plugin/config.hpp"
 #include "engine/base/duration.hpp"
+#include "engine/base/numbers.hpp"
 #include "engine/base/percent_encoding.hpp"
 #include "engine/views/feeds.hpp"
 #include "io/http/gzip.hpp"
@@ -147,7 +147,7 @@ std::optional<bool> Exchange::truth(std::string_view name, bool absent) {
 std::optional<std::int64_t> Exchange::integer(std::string_view name, std::int64_t absent) {
     const std::string* const found = parameter(name);
     if (found == nullptr || found->empty()) return absent;
-    if (const auto value = number_in<std::int64_t>(*found)) return value;
+    if (const auto value = parse_number<std::int64_t>(*found)) return value;
     fail(500, "Failed to parse value of \"" + std::string{name} + "\" (" + *found +
                   ") as a int: invalid syntax");
     return std::nullopt;
@@ -296,7 +296,7 @@ void Exchange::answer_empty(const schema::Response* response) const {
 bool Exchange::fill_query(schema::Request& request) {
     schema::Query& query = *request.mutable_query();
     if (const auto* index = parameter("index"); index != nullptr && !index->empty()) {
-        const auto value = number_in<std::uint64_t>(*index);
+        const auto value = parse_number<std::uint64_t>(*index);
         if (!value) {
             fail(400, "Invalid index");
             return false;
@@ -327,7 +327,7 @@ bool Exchange::fill_query(schema::Request& request) {
         request.set_consistency(schema::CONSISTENT);
     }
     const std::string page = text("per_page");
-    const auto per_page = page.empty() ? 0 : number_in<std::int64_t>(page);
+    const auto per_page = page.empty() ? 0 : parse_number<std::int64_t>(page);
     if (!per_page) {
         fail(400, "Expect a number for `per_page` query string parameter");
         return false;

@@ -5,9 +5,9 @@
 #include <mutex>
 #include <utility>
 
-#include "agent/api/http/number_in.hpp"
 #include "agent/api/json/events.hpp"
 #include "agent/api/routes/routes.hpp"
+#include "engine/base/numbers.hpp"
 #include "io/runtime/clock.hpp"
 
 namespace drover::agent {
@@ -179,7 +179,7 @@ private:
 
 void stream_events(const ExchangePtr& exchange) {
     const std::string text = exchange->text("index");
-    const auto from = number_in<std::uint64_t>(text.empty() ? "0" : text);
+    const auto from = parse_number<std::uint64_t>(text.empty() ? "0" : text);
     if (!from) {
         return exchange->fail(400, "Unable to parse index: \"" + text + "\" is not a whole number");
     }

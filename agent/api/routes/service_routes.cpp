@@ -1,8 +1,8 @@
 // The service catalogue: /v1/services, /v1/service/:name, and the services of a job or an
 // allocation.
-#include "agent/api/http/number_in.hpp"
 #include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"
+#include "engine/base/numbers.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/schema/json.hpp"
 #include "engine/schema/objects/services.hpp"
@@ -21,7 +21,7 @@ struct InstanceChoice {
 std::optional<InstanceChoice> read_choice(const std::string& text) {
     const std::size_t bar = text.find('|');
     if (bar == std::string::npos || bar + 1 == text.size()) return std::nullopt;
-    const auto count = number_in<std::size_t>(text.substr(0, bar));
+    const auto count = parse_number<std::size_t>(text.substr(0, bar));
     if (!count) return std::nullopt;
     return InstanceChoice{*count, text.substr(bar + 1)};
 }

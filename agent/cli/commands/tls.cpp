@@ -7,6 +7,7 @@
 
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/text/text.hpp"
+#include "engine/base/numbers.hpp"
 #include "engine/base/strings.hpp"
 #include "engine/hcl/encoding.hpp"
 #include "io/disk/durable_file.hpp"

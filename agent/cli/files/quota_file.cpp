@@ -5,6 +5,7 @@
 
 #include "agent/cli/flags.hpp"
 #include "agent/config/blocks/byte_size.hpp"
+#include "engine/base/numbers.hpp"
 #include "engine/base/quoted.hpp"
 
 namespace drover::agent::cli {

@@ -2,10 +2,10 @@
 #include <map>
 #include <utility>
 
-#include "agent/api/http/number_in.hpp"
 #include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "engine/base/duration.hpp"
+#include "engine/base/numbers.hpp"
 #include "engine/base/quoted.hpp"
 #include "engine/schema/json/body.hpp"
 
@@ -119,7 +119,7 @@ Result<void> read_variable_parameters(const Exchange& exchange, schema::Variable
     if (cas.empty()) return {};
     if (lock_operations != 0)
         return fail(Errc::invalid_argument, "CAS can't be used with lock operations");
-    const auto index = number_in<std::uint64_t>(cas);
+    const auto index = parse_number<std::uint64_t>(cas);
     if (!index) {
         return fail(Errc::invalid_argument,
                     "can not parse cas: " + drover::quoted(cas) + " is not a modify index");

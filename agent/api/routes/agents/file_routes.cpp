@@ -1,9 +1,9 @@
 // The routes for an allocation's files: task logs and searches in them, the contents of its
 // directory, and the archive of the data that migrates to its replacement.
 #include "agent/api/answers/file_answer.hpp"
-#include "agent/api/http/number_in.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "agent/streams/required_capabilities.hpp"
+#include "engine/base/numbers.hpp"
 #include "engine/base/quoted.hpp"
 
 namespace drover::agent {
@@ -145,7 +145,7 @@ Result<LogSearch> log_search_of(const Exchange& exchange) {
     for (const auto& [name, target] :
          {std::pair{"limit", &search.limit}, {"context", &search.context}}) {
         const std::string* const text = exchange.parameter(name);
-        const auto number = text == nullptr ? *target : number_in<std::uint32_t>(*text);
+        const auto number = text == nullptr ? *target : parse_number<std::uint32_t>(*text);
         if (!number)
             return fail(Errc::invalid_argument, std::string{name} + " is " +
                                                     drover::quoted(exchange.text(name)) +

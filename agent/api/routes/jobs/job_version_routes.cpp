@@ -2,9 +2,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "agent/api/http/number_in.hpp"
 #include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"
+#include "engine/base/numbers.hpp"
 #include "engine/schema/diff/diff.hpp"
 #include "engine/schema/json.hpp"
 #include "engine/schema/json/body.hpp"
@@ -134,7 +134,7 @@ void list_job_versions(const ExchangePtr& exchange, const std::string& id) {
     const auto diffs = exchange->truth("diffs");
     if (!diffs) return;
     const std::string version = exchange->text("diff_version");
-    const DiffBase base{exchange->text("diff_tag"), number_in<std::uint64_t>(version)};
+    const DiffBase base{exchange->text("diff_tag"), parse_number<std::uint64_t>(version)};
     if (!version.empty() && !base.version) {
         return exchange->fail(500, "Failed to parse value of \"diff_version\" (" + version +
                                        ") as a uint64: invalid syntax");

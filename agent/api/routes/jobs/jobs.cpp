@@ -3,12 +3,12 @@
 
 #include "agent/api/answers/list_answer.hpp"
 #include "agent/api/http/body_rules.hpp"
-#include "agent/api/http/number_in.hpp"
 #include "agent/api/http/web_interface.hpp"
 #include "agent/api/json/shapes.hpp"
 #include "agent/api/json/stubs.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "agent/job_functions/host_inputs.hpp"
+#include "engine/base/numbers.hpp"
 #include "engine/base/strings.hpp"
 #include "engine/jobspec/bounds.hpp"
 #include "engine/jobspec/connect/expansion.hpp"
@@ -380,7 +380,7 @@ void answer_latest_deployment(Exchange& one, const schema::Response& response) {
 
 void job_submission(const ExchangePtr& exchange, const std::string& id) {
     const std::string told = exchange->text("version");
-    const auto version = number_in<std::uint64_t>(told);
+    const auto version = parse_number<std::uint64_t>(told);
     if (!version) {
         return exchange->fail(400, "version=\"" + told + "\": give a version of the job");
     }

@@ -1,11 +1,11 @@
 // /v1/operator/autopilot: the autopilot configuration and the health of the servers.
 #include <utility>
 
-#include "agent/api/http/number_in.hpp"
 #include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"
 #include "agent/config/release.hpp"
 #include "engine/base/duration.hpp"
+#include "engine/base/numbers.hpp"
 #include "engine/schema/json.hpp"
 #include "engine/schema/json/json_text.hpp"
 #include "engine/schema/objects/failure.hpp"
@@ -89,7 +89,7 @@ void write_autopilot(const ExchangePtr& exchange) {
         if (!read) return exchange->fail(400, error_prefix + read.error().message);
     }
     if (const std::string* const text = exchange->parameter("cas")) {
-        const auto index = number_in<std::uint64_t>(*text);
+        const auto index = parse_number<std::uint64_t>(*text);
         if (!index) {
             return exchange->fail(400,
                                   "Error parsing cas value: \"" + *text + "\" is not an index");

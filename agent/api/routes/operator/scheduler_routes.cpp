@@ -1,6 +1,6 @@
 // /v1/operator/scheduler/configuration: what operators decide about scheduling.
-#include "agent/api/http/number_in.hpp"
 #include "agent/api/routes/routes.hpp"
+#include "engine/base/numbers.hpp"
 #include "engine/schema/json.hpp"
 
 namespace drover::agent {
@@ -24,7 +24,7 @@ void write_configuration(const ExchangePtr& exchange) {
     const auto body = exchange->body();
     if (!body) return;
     const std::string cas = exchange->text("cas");
-    const auto index = number_in<std::uint64_t>(cas.empty() ? "0" : cas);
+    const auto index = parse_number<std::uint64_t>(cas.empty() ? "0" : cas);
     if (!index)
         return exchange->fail(400, "Error parsing cas value: pass the ModifyIndex that you read");
     auto request = exchange->envelope();

@@ -1,7 +1,7 @@
 // /v1/operator/upgrade: Drover's own, in the shape that Nomad's operator endpoints have.
-#include "agent/api/http/number_in.hpp"
 #include "agent/api/json/shapes.hpp"
 #include "agent/api/routes/routes.hpp"
+#include "engine/base/numbers.hpp"
 
 namespace drover::agent {
 
@@ -49,7 +49,7 @@ void upgrade_status(const ExchangePtr& exchange) {
 
 void upgrade_finalize(const ExchangePtr& exchange) {
     const std::string text = exchange->text("level");
-    const std::uint32_t level = number_in<std::uint32_t>(text).value_or(0);
+    const std::uint32_t level = parse_number<std::uint32_t>(text).value_or(0);
     if (!text.empty() && level == 0) {
         return exchange->fail(400, "level \"" + text +
                                        "\": write a feature level as `operator upgrade status` "

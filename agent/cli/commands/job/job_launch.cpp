@@ -11,6 +11,7 @@
 #include "agent/cli/text/output.hpp"
 #include "agent/cli/text/text.hpp"
 #include "engine/base/base64.hpp"
+#include "engine/base/numbers.hpp"
 #include "engine/schema/json/json_text.hpp"
 
 namespace drover::agent::cli {

@@ -15,6 +15,7 @@
 #include "agent/cli/text/output.hpp"
 #include "agent/cli/text/text.hpp"
 #include "engine/base/duration.hpp"
+#include "engine/base/numbers.hpp"
 #include "io/os/terminal.hpp"
 
 namespace drover::agent::cli {

@@ -6,6 +6,7 @@
 #include "agent/cli/command.hpp"
 #include "agent/cli/commands/tables.hpp"
 #include "agent/cli/text/text.hpp"
+#include "engine/base/numbers.hpp"
 #include "engine/state/features.hpp"
 
 namespace drover::agent::cli {

@@ -12,6 +12,7 @@
 #include "agent/cli/text/text.hpp"
 #include "agent/crypto/cipher.hpp"
 #include "engine/base/duration.hpp"
+#include "engine/base/numbers.hpp"
 #include "io/os/processes/signals.hpp"
 #include "io/runtime/clock.hpp"
 
