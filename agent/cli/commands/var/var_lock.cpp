@@ -152,7 +152,9 @@ int var_lock(const Invocation& invocation) {
     const auto acquired = or_fail(acquire_lock(invocation, options), "Error acquiring the lock");
     if (!acquired) return report_error("Somebody else holds the lock; nothing was run", 0);
     if (invocation.flags.on("verbose")) std::cerr << "The lock is acquired\n";
-    const int code = run_under_lock(invocation, options, *acquired);
+    // The lock is released also if the program cannot start.
+    const int code =
+        reporting_errors(1, [&] { return run_under_lock(invocation, options, *acquired); });
     const auto released = ask_about_lock(*invocation.api, options, "lock-release");
     if (!released && !body_with_status(released.error(), 409))
         std::cerr << "Warning: the lock stays until it expires: " << released.error().message
