@@ -61,7 +61,7 @@ int alloc_logs(const Invocation& invocation) {
     const schema::JsonValue allocation = allocation_to_act_on(invocation, "alloc logs");
     const TaskLog log{text(allocation, "ID"), task_for_logs(invocation, allocation),
                       flags.on("stderr") ? "stderr" : "stdout"};
-    if (log.task.empty()) return 1;
+    if (log.task.empty()) return report_error("-task is empty; name a task, or leave the flag out");
     if (flags.on("f") && !flags.on("stdout") && !flags.on("stderr") && !has_tail_flag(flags))
         return follow_both_logs(invocation, log);
     const auto tail = tail_bytes(flags, [&](std::int64_t bytes, const auto& receiver) {

@@ -103,7 +103,7 @@ int job_revert(const Invocation& invocation) {
 int job_scale(const Invocation& invocation) {
     const JsonValue job = job_to_act_on(invocation, invocation.arguments()[0]);
     const std::string group = group_to_scale(invocation, job);
-    if (group.empty()) return 1;
+    if (group.empty()) return report_error("The group's name is empty; name a group of the job");
     const std::string& given = invocation.arguments().back();
     const auto count = parse_count(given);
     if (!count) return report_error("\"" + given + "\" is not a count: give a number, 0 or more");
