@@ -1,5 +1,6 @@
 #include "sim/script/workloads/operators.hpp"
 
+#include <array>
 #include <memory>
 #include <string>
 #include <utility>
@@ -45,38 +46,40 @@ void fill_query(schema::Query& query, int turn, const Subject& subject) {
         body.GetReflection()->SetString(&body, job, subject.job->id());
 }
 
-constexpr std::uint64_t maintenance_kinds = 10;
-
-void fill_maintenance(schema::Request& request, const Subject& subject, std::uint64_t kind) {
-    const schema::Job& job = *subject.job;
-    switch (kind) {
-        case 0:
-            return request.mutable_evaluate_job()->set_job_id(job.id());
-        case 1:
-            return request.set_evaluate_node(subject.allocation->node_id());
-        case 2:
-            *request.mutable_plan_job()->mutable_job() = job;
-            return request.mutable_plan_job()->set_diff(true);
-        case 3:
-            return request.mutable_stop_allocation()->set_allocation_id(subject.allocation->id());
-        case 4:
-            request.mutable_set_job_stability()->set_job_id(job.id());
-            request.mutable_set_job_stability()->set_version(job.version());
-            return request.mutable_set_job_stability()->set_stable(true);
-        case 5:
-            request.mutable_tag_job_version()->set_job_id(job.id());
-            return request.mutable_tag_job_version()->set_name("v" + std::to_string(job.version()));
-        case 6:
-            return request.set_purge_node(subject.allocation->node_id());
-        case 7:
-            return void(request.mutable_reconcile_summaries());
-        case 8:
-            return void(request.mutable_autopilot_health());
-        default:
-            request.mutable_remove_service()->set_service_name(job.id());
-            return request.mutable_remove_service()->set_id("unknown");
-    }
-}
+using FillRequest = void (*)(schema::Request&, const Subject&);
+constexpr std::array<FillRequest, 10> maintenance_requests{
+    [](schema::Request& request, const Subject& subject) {
+        request.mutable_evaluate_job()->set_job_id(subject.job->id());
+    },
+    [](schema::Request& request, const Subject& subject) {
+        request.set_evaluate_node(subject.allocation->node_id());
+    },
+    [](schema::Request& request, const Subject& subject) {
+        *request.mutable_plan_job()->mutable_job() = *subject.job;
+        request.mutable_plan_job()->set_diff(true);
+    },
+    [](schema::Request& request, const Subject& subject) {
+        request.mutable_stop_allocation()->set_allocation_id(subject.allocation->id());
+    },
+    [](schema::Request& request, const Subject& subject) {
+        request.mutable_set_job_stability()->set_job_id(subject.job->id());
+        request.mutable_set_job_stability()->set_version(subject.job->version());
+        request.mutable_set_job_stability()->set_stable(true);
+    },
+    [](schema::Request& request, const Subject& subject) {
+        request.mutable_tag_job_version()->set_job_id(subject.job->id());
+        request.mutable_tag_job_version()->set_name("v" + std::to_string(subject.job->version()));
+    },
+    [](schema::Request& request, const Subject& subject) {
+        request.set_purge_node(subject.allocation->node_id());
+    },
+    [](schema::Request& request, const Subject&) { request.mutable_reconcile_summaries(); },
+    [](schema::Request& request, const Subject&) { request.mutable_autopilot_health(); },
+    [](schema::Request& request, const Subject& subject) {
+        request.mutable_remove_service()->set_service_name(subject.job->id());
+        request.mutable_remove_service()->set_id("unknown");
+    },
+};
 
 // An administrator changes the cluster's settings, and overrides the scheduler.
 void fill_administration(schema::Request& request, const Subject& subject, Prng& prng) {
@@ -111,7 +114,8 @@ void fill_administration(schema::Request& request, const Subject& subject, Prng&
             request.mutable_restart_job()->set_job_id(subject.job->id());
             return request.mutable_restart_job()->set_cancel(prng.chance(1, 4));
         default:
-            return fill_maintenance(request, subject, prng.below(maintenance_kinds));
+            return maintenance_requests.at(prng.below(maintenance_requests.size()))(request,
+                                                                                    subject);
     }
 }
 
@@ -157,7 +161,8 @@ void Operators::act(World& world, Client client) {
     if (client.is_administrator) {
         fill_administration(*request, subject, prng_);
     } else if (prng_.chance(1, 8)) {
-        fill_maintenance(*request, subject, requests_++ % maintenance_kinds);
+        const auto turn = static_cast<std::size_t>(requests_++) % maintenance_requests.size();
+        maintenance_requests.at(turn)(*request, subject);
     } else {
         fill_query(*request->mutable_query(), queries_++, subject);
     }

@@ -30,7 +30,7 @@ private:
     std::vector<Client> clients_;
     Prng prng_;
     int queries_{};  // each kind of query, and each kind of request, comes in its turn
-    std::uint64_t requests_{};
+    int requests_{};
 };
 
 }  // namespace drover::sim
