@@ -8,20 +8,17 @@
 #include <string_view>
 
 #include "engine/schema/job.pb.h"
+#include "engine/schema/pairs.hpp"
 #include "engine/schema/task.pb.h"
 #include "engine/schema/value.pb.h"
 
 namespace drover::sim {
 
-inline void set_pair(schema::StringPair& pair, std::string_view key, std::string value) {
-    pair.set_key(std::string{key});
-    pair.set_value(std::move(value));
-}
-
 inline void set_variable(schema::Task& task, std::string_view name, std::string value) {
     auto& all = *task.mutable_env();
     const auto found = std::ranges::find(all, name, &schema::StringPair::key);
-    set_pair(found == all.end() ? *all.Add() : *found, name, std::move(value));
+    if (found == all.end()) return schema::add_pair(all, name, std::move(value));
+    found->set_value(std::move(value));
 }
 
 inline void set_variable(schema::Task& task, std::string_view name, std::int64_t value) {

@@ -5,11 +5,11 @@
 #include "engine/schema/objects/csi_rules.hpp"
 #include "engine/schema/objects/host_volumes.hpp"
 #include "engine/schema/objects/node_attributes.hpp"
+#include "engine/schema/pairs.hpp"
 #include "engine/schema/server.pb.h"
 #include "engine/schema/value.pb.h"
 #include "engine/state/features.hpp"
 #include "sim/scenario/import/imported_state.hpp"
-#include "sim/scenario/task_environment.hpp"
 #include "sim/world/world.hpp"
 
 namespace drover::sim {
@@ -73,15 +73,15 @@ void add_cores(schema::Node& node, const NodeClass& nodes) {
              slot += nodes.memory_nodes) {
             addresses += (addresses.empty() ? "" : ",") + slot_address(slot);
         }
-        set_pair(*node.add_attributes(), "unique.numa.node" + std::to_string(i) + ".devices",
-                 addresses);
+        schema::add_pair(*node.mutable_attributes(),
+                         "unique.numa.node" + std::to_string(i) + ".devices", addresses);
     }
 }
 
 void add_bridge(schema::Node& node) {
     node.mutable_node_resources()->add_node_networks()->set_mode("bridge");
     for (const std::string plugin : {"bridge", "firewall", "host-local", "loopback", "portmap"})
-        set_pair(*node.add_attributes(), "plugins.cni.version." + plugin, "1.1.1");
+        schema::add_pair(*node.mutable_attributes(), "plugins.cni.version." + plugin, "1.1.1");
 }
 
 // What job files expect an operator to have installed on the nodes.
@@ -224,12 +224,15 @@ std::shared_ptr<const schema::Node> make_node(const Scenario& scenario, const No
     node->set_datacenter(nodes.datacenter);
     node->set_node_pool(nodes.pool);
     node->set_node_class(nodes.kind);
-    if (nodes.racks > 0) set_pair(*node->add_meta(), "rack", rack_name(of_class % nodes.racks + 1));
+    if (nodes.racks > 0)
+        schema::add_pair(*node->mutable_meta(), "rack", rack_name(of_class % nodes.racks + 1));
     node->set_scheduling_eligibility("eligible");
     node->set_status("initializing");
-    set_pair(*node->add_attributes(), "driver.mock_driver", "1");  // attributes are sorted by key
-    set_pair(*node->add_attributes(), "kernel.name", "linux");
-    if (nodes.memory_nodes > 0) set_pair(*node->add_attributes(), "nomad.version", "1.10.5");
+    schema::add_pair(*node->mutable_attributes(), "driver.mock_driver",
+                     "1");  // attributes are sorted by key
+    schema::add_pair(*node->mutable_attributes(), "kernel.name", "linux");
+    if (nodes.memory_nodes > 0)
+        schema::add_pair(*node->mutable_attributes(), "nomad.version", "1.10.5");
     auto* const driver = node->add_drivers();
     driver->set_name("mock_driver");
     driver->set_detected(true);
@@ -245,7 +248,7 @@ std::shared_ptr<const schema::Node> make_node(const Scenario& scenario, const No
     equip_for_job_files(*node, scenario, number);
     if (!nodes.attributes.empty()) schema::set_attributes(*node, nodes.attributes);
     for (const auto& [key, value] : nodes.meta) {
-        set_pair(*node->add_meta(), key, value);
+        schema::add_pair(*node->mutable_meta(), key, value);
     }
     return node;
 }

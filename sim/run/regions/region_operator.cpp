@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "engine/base/duration.hpp"
+#include "engine/schema/pairs.hpp"
 #include "sim/run/regions/gateway_host.hpp"
 #include "sim/run/regions/request_effects.hpp"
-#include "sim/scenario/task_environment.hpp"
 #include "sim/script/workloads/job_builder.hpp"
 
 namespace drover::sim {
@@ -191,7 +191,7 @@ void RegionOperator::fill_job_request(const RegionStep& step, schema::Request& r
               .job();
     *job.mutable_multiregion() = shared.multiregion;
     for (const auto& [key, value] : shared.meta) {
-        set_pair(*job.add_meta(), key, value);
+        schema::add_pair(*job.mutable_meta(), key, value);
     }
 }
 

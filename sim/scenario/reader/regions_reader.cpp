@@ -7,11 +7,11 @@
 #include "engine/base/quoted.hpp"
 #include "engine/base/text.hpp"
 #include "engine/jobspec/multiregion.hpp"
+#include "engine/schema/pairs.hpp"
 #include "sim/scenario/reader/references.hpp"
 #include "sim/scenario/regions.hpp"
 #include "sim/scenario/scalars.hpp"
 #include "sim/scenario/suggestion.hpp"
-#include "sim/scenario/task_environment.hpp"
 
 namespace drover::sim {
 namespace {
@@ -142,7 +142,7 @@ SharedJob read_shared_job(const YAML::Node& node, const ClusterReaders& readers)
         region.set_node_pool(read_name(one, "pool").value_or(""));
         if (const auto value = read_name(one, "meta")) {
             job.meta = {{"owner", "all"}, {"site", "all"}};
-            set_pair(*region.add_meta(), "site", *value);
+            schema::add_pair(*region.mutable_meta(), "site", *value);
         }
         one.finish();
     });

@@ -5,10 +5,10 @@
 
 #include "engine/schema/job.pb.h"
 #include "engine/schema/network.pb.h"
+#include "engine/schema/pairs.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/schema/task.pb.h"
 #include "engine/schema/value.pb.h"
-#include "sim/scenario/task_environment.hpp"
 
 namespace drover::sim {
 namespace {
@@ -41,7 +41,7 @@ void edit_group(schema::TaskGroup& group, const std::string& attribute, std::int
             ->add_dynamic_ports()
             ->set_label(text);
     if (attribute == "meta") {
-        set_pair(*group.add_meta(), "zone", text);
+        schema::add_pair(*group.mutable_meta(), "zone", text);
     }
     if (attribute == "constraint") {
         schema::Constraint& constraint = *group.add_constraints();
