@@ -81,7 +81,7 @@ TEST(Variables, GoThroughTheCommandLineAndItsFiles) {
         agent.cli({"var", "put", "-out=table", "nomad/sentinel", "k=1"}).starts_with("Namespace"));
 
     const std::string proof = agent.folder.path() / "ran";
-    agent.cli({"var", "lock", "-shell=false", "app/db", "/no/such/program"}, 1);
+    agent.cli({"var", "lock", "-shell=false", "app/db", "/no/such/program"}, 127);
     EXPECT_TRUE(at(agent.json("GET", "/v1/var/app/db"), {"Lock"}).is_null());
     agent.cli({"var", "lock", "app/db", "touch " + proof + "; exit 7"}, 7);
     EXPECT_TRUE(std::filesystem::remove(proof));
