@@ -8,7 +8,7 @@ namespace drover::acl {
 namespace {
 
 using Query = schema::Query;
-using Request = schema::Request;
+using schema::Request;
 
 class NodeAccess {
 public:

@@ -6,7 +6,7 @@
 namespace drover::acl {
 namespace {
 
-using Request = schema::Request;
+using schema::Request;
 
 // The job's own namespace takes precedence over the request's.
 std::string_view namespace_for_job(const Access& access, const schema::Job& job) {
