@@ -120,6 +120,6 @@ inline constexpr std::string_view promotion_help =
     "The canaries must be healthy. After the promotion, the deployment replaces the group's "
     "remaining allocations.";
 [[nodiscard]] bool waits_for_promotion(const schema::JsonValue& group);
-int promote_deployment(const Invocation& invocation, const std::string& id);
+int promote_deployment(const Invocation& invocation, const schema::JsonValue& deployment);
 
 }  // namespace drover::agent::cli

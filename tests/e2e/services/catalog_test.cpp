@@ -193,6 +193,8 @@ TEST_F(Services, of_a_canary_have_its_tags_until_the_promotion) {
     ASSERT_TRUE(eventually([] {
         return number(get("/v1/job/tagged/deployment"), {"TaskGroups", "g", "HealthyAllocs"}) == 1;
     }));
+    EXPECT_TRUE(mentions(server().cli({"job", "promote", "-detach", "-group=no", "tagged"}, 1),
+                         "is not in the deployment"));
     server().cli({"job", "promote", "-detach", "tagged"});
     EXPECT_TRUE(eventually([&] {
         const Json::Array live = instances("tagged?filter=live+in+Tags");

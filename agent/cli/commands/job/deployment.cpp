@@ -1,4 +1,5 @@
 // Deployments: shown, promoted, failed, paused and resumed.
+#include <algorithm>
 #include <iostream>
 
 #include "agent/cli/command.hpp"
@@ -8,6 +9,7 @@
 #include "agent/cli/jobs/narrow_token.hpp"
 #include "agent/cli/rows.hpp"
 #include "agent/cli/text/text.hpp"
+#include "engine/base/strings.hpp"
 
 namespace drover::agent::cli {
 namespace {
@@ -75,15 +77,25 @@ std::string named(const Invocation& invocation, const JsonValue& deployment) {
 }  // namespace
 
 // What a rollout did after its promotion is part of the answer to it.
-int promote_deployment(const Invocation& invocation, const std::string& id) {
+int promote_deployment(const Invocation& invocation, const JsonValue& deployment) {
     JsonValue::Object body;
     const auto groups = invocation.flags.values("group");
+    // The API ignores an unknown group, as Nomad's does.
+    std::vector<std::string> known;
+    for (const auto& [name, state] : object(deployment, "TaskGroups")) known.push_back(name);
+    for (const std::string& group : groups) {
+        if (std::ranges::count(known, group) == 0)
+            throw CommandError{"-group=\"" + group +
+                               "\" is not in the deployment; its groups are " +
+                               drover::joined(known, ", ")};
+    }
     if (groups.empty()) {
         body.emplace_back("All", true);
     } else {
         body.emplace_back("Groups", JsonValue::Array(groups.begin(), groups.end()));
     }
-    const JsonValue written = change(invocation, id, "promote", std::move(body));
+    const JsonValue written =
+        change(invocation, text(deployment, "ID"), "promote", std::move(body));
     const std::string evaluation = text(written, "EvalID");
     if (evaluation.empty() || invocation.flags.on("detach")) {
         if (!evaluation.empty()) std::cout << "Evaluation ID: " << evaluation << "\n";
@@ -143,7 +155,7 @@ int deployment_status(const Invocation& invocation) {
 }
 
 int deployment_promote(const Invocation& invocation) {
-    return promote_deployment(invocation, text(find_deployment(invocation), "ID"));
+    return promote_deployment(invocation, find_deployment(invocation));
 }
 
 int deployment_fail(const Invocation& invocation) {

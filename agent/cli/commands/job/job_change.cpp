@@ -140,7 +140,7 @@ int job_promote(const Invocation& invocation) {
         return report_error("Deployment \"" + text(latest.json, "ID") + "\" of job \"" + id +
                             "\" has no canaries waiting for promotion");
     }
-    return promote_deployment(invocation, text(latest.json, "ID"));
+    return promote_deployment(invocation, latest.json);
 }
 
 // Asks for confirmation if the user gave only a prefix of the job's ID.
