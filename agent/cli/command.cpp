@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdint>
+#include <cstdio>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -141,6 +142,10 @@ int run(const Command& command, const std::vector<std::string>& arguments) {
         reporting_errors(command.error_code, [&] { return command.run({*flags, &*api}); });
     if (code != command.error_code && std::ranges::count(known, "ui", &FlagSpec::name) != 0)
         offer_web_ui(command, {*flags, &*api});
+    // A script that redirects a secret or a log must learn that its file is incomplete.
+    if (std::fflush(stdout) != 0 || std::ferror(stdout) != 0)
+        return report_error("Error writing to standard output; check that its disk has room",
+                            command.error_code);
     return code;
 }
 
