@@ -171,7 +171,8 @@ std::vector<Command> var_lock_commands() {
              .help = "The command waits for the lock, renews the lock while the program runs, and "
                      "releases it afterwards. If the lock cannot be renewed, the program receives "
                      "SIGTERM, and SIGKILL three seconds later.",
-             .exits = "the program's exit code, or 1 after an error or if the lock was lost",
+             .exits = "the program's exit code, 127 if it is missing, or 1 after an error or if "
+                      "the lock was lost",
              .flags = {{"ttl", true, "how long the lock lasts without a renewal (default 15s)"},
                        {"delay", true,
                         "how long an expired lock cannot be acquired again (default 15s)"},
