@@ -142,10 +142,6 @@ int run(const Command& command, const std::vector<std::string>& arguments) {
         reporting_errors(command.error_code, [&] { return command.run({*flags, &*api}); });
     if (code != command.error_code && std::ranges::count(known, "ui", &FlagSpec::name) != 0)
         offer_web_ui(command, {*flags, &*api});
-    // A script that redirects a secret or a log must learn that its file is incomplete.
-    if (std::fflush(stdout) != 0 || std::ferror(stdout) != 0)
-        return report_error("Error writing to standard output; check that its disk has room",
-                            command.error_code);
     return code;
 }
 
@@ -200,12 +196,18 @@ int run_command_line(const std::vector<std::string>& arguments) {
         print_help(std::cout, *found.command);
         return 0;
     }
-    return run(*found.command, rest);
+    return check_output(run(*found.command, rest), found.command->error_code);
 }
 
 int report_error(const std::string& message, int code) {
     std::cerr << message << "\n";
     return code;
+}
+
+int check_output(int code, int error_code) {
+    if (std::fflush(stdout) == 0 && std::ferror(stdout) == 0) return code;
+    return report_error("Error writing to standard output: its disk is full, or its pipe is closed",
+                        error_code);
 }
 
 int reporting_errors(int error_code, const std::function<int()>& action) {

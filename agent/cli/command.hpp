@@ -72,6 +72,9 @@ int run_named(std::string_view name, const Invocation& invocation);
 
 // "Error …" to standard error; returns the code.
 int report_error(const std::string& message, int code = 1);
+// Returns `code`, or `error_code` if some of the standard output was lost. A script that redirects
+// a secret or a log must learn that its file is incomplete.
+[[nodiscard]] int check_output(int code, int error_code = 1);
 // Returns the exit code of `action`, or prints its CommandError and returns `error_code`.
 int reporting_errors(int error_code, const std::function<int()>& action);
 // Asks on the terminal, unless -yes says it already.

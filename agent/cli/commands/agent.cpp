@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <cstdio>
 #include <cstdlib>
 #include <iostream>
 #include <thread>
@@ -255,6 +256,9 @@ int agent_command(const Invocation& invocation) {
     const ServiceManager manager;
     const int code = run_agent(invocation, manager);
     manager.stopped(code);
+    // A log line that was lost, perhaps weeks ago, does not make this stop a failure.
+    std::cout.flush();
+    std::clearerr(stdout);
     return code;
 }
 

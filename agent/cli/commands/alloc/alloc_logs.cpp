@@ -52,7 +52,7 @@ int follow_both_logs(const Invocation& invocation, const TaskLog& output) {
                             [&] { return errors.read(second, {}, true, write_to_stderr); });
     const int code = exit_code_of_log(output.read(*invocation.api, {}, true, write_chunk));
     // The other request cannot be cancelled, and lasts as long as the task.
-    if (code != 0 || !raw_output().good()) std::_Exit(code);
+    if (code != 0 || !raw_output().good()) std::_Exit(check_output(code));
     return exit_code_of_log(other.get());
 }
 

@@ -90,10 +90,12 @@ TEST(Variables, GoThroughTheCommandLineAndItsFiles) {
     agent.cli({"var", "lock", "-early-return", "taken", "touch", proof});
     EXPECT_FALSE(std::filesystem::exists(proof));
     std::string output;
-    const std::string to_full_disk = R"("$0" var get -address="$1" app/db >/dev/full)";
-    EXPECT_EQ(agent.offline({"-c", to_full_disk, tested_program(), agent.url()}, output, "/bin/sh"),
-              1);
-    EXPECT_TRUE(mentions(output, "Error writing to standard output")) << output;
+    for (const std::string& command : {"var get -address=" + agent.url() + " app/db",
+                                       std::string{"operator gossip keyring generate"}}) {
+        const std::string to_full_disk = R"("$0" )" + command + " >/dev/full";
+        EXPECT_EQ(agent.offline({"-c", to_full_disk, tested_program()}, output, "/bin/sh"), 1);
+        EXPECT_TRUE(mentions(output, "Error writing to standard output")) << command << output;
+    }
     agent.cli({"var", "purge", "app/db"});
     agent.cli({"var", "get", "app/db"}, 1);
 }
