@@ -49,9 +49,10 @@ Result<ConfigValue> RuntimeApi::remove(std::string path) {
 }
 
 std::optional<WallTime> parse_time(std::string_view text) {
-    if (text.starts_with("0001-")) return std::nullopt;  // Go's zero time means "never"
+    // Go's zero time means "never". It is in the year 1, or in 1754 after an overflow of UnixNano.
+    if (text.starts_with("0001-")) return std::nullopt;
     const auto nanoseconds = schema::from_rfc3339(text);
-    return nanoseconds ? std::optional{WallTime{*nanoseconds}} : std::nullopt;
+    return nanoseconds && *nanoseconds >= 0 ? std::optional{WallTime{*nanoseconds}} : std::nullopt;
 }
 
 }  // namespace drover::drivers

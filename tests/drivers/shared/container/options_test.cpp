@@ -1,5 +1,6 @@
 // Tests how task config keys translate to the runtime's API, and which values are rejected.
 #include "drivers/shared/container/container_address.hpp"
+#include "drivers/shared/container/runtime/runtime_api.hpp"
 #include "tests/drivers/shared/container/container_task.hpp"
 
 namespace drover::drivers {
@@ -216,6 +217,12 @@ TEST(ContainerOptions, decide_which_address_services_get) {
     EXPECT_EQ(in("overlay", false), "10.1.0.2 advertised");
     EXPECT_EQ(in("bridge", true), "fd00::2 advertised");
     EXPECT_EQ(address_of_container({}, {}).address, "");
+}
+
+TEST(RuntimeTimes, the_zero_time_of_go_means_never) {
+    EXPECT_FALSE(parse_time("0001-01-01T00:00:00Z"));
+    EXPECT_FALSE(parse_time("1754-08-30T22:43:41.128654848Z"));
+    EXPECT_EQ(parse_time("1970-01-01T01:00:02.5+01:00"), WallTime{2'500'000'000});
 }
 
 }  // namespace
