@@ -14,9 +14,12 @@ int restore_nomad_snapshot(const Invocation& invocation) {
     const std::string context = "Error restoring snapshot";
     const auto keys =
         or_fail(merged_config(invocation.flags.values("config")).map(key_conversion), context);
-    const auto file =
-        or_fail(io::read_whole_file(invocation.arguments().front(), std::size_t{2} << 30), context);
-    const auto cluster = or_fail(io::read_nomad_snapshot(file, &keys, std::cerr), context);
+    // The file's bytes are freed before the upload makes another copy of the state.
+    const auto cluster = [&] {
+        const auto file = or_fail(
+            io::read_whole_file(invocation.arguments().front(), std::size_t{2} << 30), context);
+        return or_fail(io::read_nomad_snapshot(file, &keys, std::cerr), context);
+    }();
     const Reply reply =
         or_fail(invocation.api->put_file("/v1/operator/snapshot", cluster.file()), context);
     if (invocation.flags.on("json")) return print(reply.json);
