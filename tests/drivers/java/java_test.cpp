@@ -98,6 +98,7 @@ public class Wait {
     ASSERT_TRUE(session) << session.error().message;
     EXPECT_EQ(listener.end().value_or(-1), 4);
     EXPECT_EQ(listener.output(), "nobody\nWait.class\nWait.java\n");
+    EXPECT_EQ(listener.errors(), "");
     EXPECT_TRUE(java->destroy(started->handle).has_value());
 }
 

@@ -551,9 +551,11 @@ private:
     void carry_out(const RunProbe& effect) {
         if (probes) happened.emplace_back(ProbeEnded{effect.key, {*probes}});
     }
-    // Every other effect is only logged. A test that needs an answer gives it itself.
-    template <class Other>
-    void carry_out(const Other&) {}
+    // These effects are only logged, and a test that needs an answer gives it itself. They are
+    // listed so that a new effect does not compile until someone decides how it is answered.
+    void carry_out(
+        const std::variant<AnnounceServices, Answer, CallCsiPlugin, CancelSetup, FetchIdentity,
+                           Report, RunSetupStep, RunVolumePlugin, SupervisePlugin>&) {}
 };
 
 }  // namespace drover::client

@@ -188,6 +188,7 @@ TEST_P(RealContainers, support_alloc_exec) {
     (*session)->close_input();
     EXPECT_EQ(heard.end().value_or(-1), 7);
     EXPECT_EQ(heard.output(), "hello");
+    EXPECT_EQ(heard.errors(), "");
 
     const Listener shown;
     // Podman applies a new size after it has answered the request.
@@ -305,6 +306,7 @@ TEST_P(RealContainers, are_reached_over_tls_with_a_certificate_only) {
         (*session)->close_input();
         EXPECT_TRUE(heard.end());
         EXPECT_EQ(heard.output(), "3000000\n");
+        EXPECT_EQ(heard.errors(), "");
         options["tls"] = Config{{"ca", text_in(options, {"tls", "ca"})}};
         EXPECT_EQ(Docker{*docker_options_of(options)}.fingerprint().health,
                   DriverFingerprint::Health::undetected);

@@ -107,7 +107,7 @@ TEST(TlsNodes, a_node_gets_no_request_that_is_meant_for_another) {
     EXPECT_TRUE(server.await_log("claims to be node " + id + " without its secret"));
     EXPECT_TRUE(reaches(server, node));
     ASSERT_EQ(node.stop(), 0);
-    EXPECT_FALSE(reaches(server, node));
+    EXPECT_GE(server.send("GET", "/v1/client/stats?node_id=" + id).status, 400U);
     EXPECT_TRUE(posing.openings.values().empty());
 }
 
