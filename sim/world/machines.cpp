@@ -228,8 +228,8 @@ std::shared_ptr<const schema::Node> make_node(const Scenario& scenario, const No
         schema::add_pair(*node->mutable_meta(), "rack", rack_name(of_class % nodes.racks + 1));
     node->set_scheduling_eligibility("eligible");
     node->set_status("initializing");
-    schema::add_pair(*node->mutable_attributes(), "driver.mock_driver",
-                     "1");  // attributes are sorted by key
+    // Attributes are sorted by key.
+    schema::add_pair(*node->mutable_attributes(), "driver.mock_driver", "1");
     schema::add_pair(*node->mutable_attributes(), "kernel.name", "linux");
     if (nodes.memory_nodes > 0)
         schema::add_pair(*node->mutable_attributes(), "nomad.version", "1.10.5");

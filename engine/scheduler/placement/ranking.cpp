@@ -15,7 +15,6 @@ namespace {
 // Beside those components that all nodes have: anti-affinity and penalty.
 constexpr std::size_t component_counts = 3;
 
-
 bool asks_what_is_unique(const GroupShape& shape) {
     return !shape.escaped.empty() || shape.asks_units() || shape.names_unique_networks ||
            std::any_of(shape.affinities.begin(), shape.affinities.end(),
@@ -528,6 +527,7 @@ schema::AllocMetric Ranking::metrics() {
     std::map<std::string_view, std::int32_t> filtered, exhausted;
     const auto gather = [&](const std::string& key, const Counts& counts) {
         if (key.empty()) return;
+        // What is not there counts as 0 for whoever reads it.
         if (counts.filtered > 0) filtered[key] = counts.filtered;
         if (counts.exhausted > 0) exhausted[key] = counts.exhausted;
     };

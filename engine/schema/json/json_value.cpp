@@ -46,7 +46,6 @@ const char* JsonValue::kind() const {
 
 namespace {
 
-
 void print_control(char c, std::string& out) {
     switch (c) {
         case '\n': out += "\\n"; return;

@@ -62,8 +62,8 @@ struct ReadContext : ReadRequest {
     }
 };
 
-// The index of a response. `table` is set if the index is a whole table's, because the query lists
-// the table or matched no row.
+// The index of a response. `table` is set if the index is a whole table's, because the query
+// matched no row.
 struct IndexSource {
     std::uint64_t index{};
     std::optional<Table> table{};
