@@ -118,7 +118,7 @@ std::string general_setting(const Flags& flags, std::string_view flag) {
 }
 
 // Only a job that an earlier release stored can have a longer name than a header holds. Servers
-// find it by the beginning of its id (engine/server/writes/long_job_ids.hpp).
+// find it by the beginning of its id (engine/server/writes/jobs/long_job_ids.hpp).
 std::string segment(const std::string& text) {
     constexpr std::size_t bytes_max = 16'000;
     return percent_encoded(cut_text(text, bytes_max));

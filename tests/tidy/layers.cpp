@@ -46,6 +46,7 @@ const std::map<std::string, std::string>& layers_by_parent() {
         {"engine/hcl/", "functions > ."},
         {"engine/schema/", "diff objects > json > wire > ."},
         {"engine/server/", "core > members > writes > tracking stored_jobs > snapshots > ."},
+        {"engine/server/writes/", "jobs > ."},
         {"engine/state/", "query > apply > snapshot quotas > disruptions > rules > ."},
         {"engine/state/query/", "reads > ."},
         {"engine/views/", ". > causes > waits"},

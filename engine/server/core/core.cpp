@@ -11,7 +11,7 @@
 #include "engine/server/members/feature_level.hpp"
 #include "engine/server/own_region.hpp"
 #include "engine/server/snapshots/snapshot.hpp"
-#include "engine/server/writes/long_job_ids.hpp"
+#include "engine/server/writes/jobs/long_job_ids.hpp"
 #include "engine/storage/recovery.hpp"
 
 namespace drover::server {

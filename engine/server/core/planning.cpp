@@ -9,7 +9,7 @@
 #include "engine/base/match.hpp"
 #include "engine/base/sometimes.hpp"
 #include "engine/server/tracking/plan_crashes.hpp"
-#include "engine/server/writes/job_dry_run.hpp"
+#include "engine/server/writes/jobs/job_dry_run.hpp"
 
 namespace drover::server {
 namespace {

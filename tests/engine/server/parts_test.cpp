@@ -9,7 +9,7 @@
 #include "engine/server/tracking/plan_tracker.hpp"
 #include "engine/server/tracking/proposal_tracker.hpp"
 #include "engine/server/tracking/read_indexes.hpp"
-#include "engine/server/writes/job_dry_run.hpp"
+#include "engine/server/writes/jobs/job_dry_run.hpp"
 #include "tests/engine/server/requests.hpp"
 
 namespace drover::server {

@@ -12,7 +12,7 @@
 #include "engine/scheduler/reconcile/reschedule.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/server/stored_jobs/stored_form.hpp"
-#include "engine/server/writes/admit_connect.hpp"
+#include "engine/server/writes/jobs/admit_connect.hpp"
 #include "engine/server/writes/draft.hpp"
 #include "engine/server/writes/older_nodes.hpp"
 #include "engine/server/writes/writes.hpp"

@@ -1,5 +1,5 @@
 // Expands the prefix of a very long job ID to the full ID. See long_job_ids.hpp.
-#include "engine/server/writes/long_job_ids.hpp"
+#include "engine/server/writes/jobs/long_job_ids.hpp"
 
 #include "engine/jobspec/bounds.hpp"
 #include "engine/schema/request.pb.h"

@@ -1,4 +1,4 @@
-#include "engine/server/writes/job_dry_run.hpp"
+#include "engine/server/writes/jobs/job_dry_run.hpp"
 
 #include <utility>
 

@@ -1,4 +1,4 @@
-#include "engine/server/writes/admit_connect.hpp"
+#include "engine/server/writes/jobs/admit_connect.hpp"
 
 #include <algorithm>
 #include <array>
