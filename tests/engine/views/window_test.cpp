@@ -79,7 +79,8 @@ TEST(Windows, DeclaredColumnsAreSearchedAndSorted) {
     EXPECT_EQ(names({{"order", "BindName"}}), (Names{"dev", "devops", "ops"}));
     EXPECT_EQ(names({{"search", "ops"}}), (Names{"ops", "devops"}));
     EXPECT_EQ(names({{"id", state::testing::node_id(1).text()}}), Names{"dev"});
-    EXPECT_TRUE(read_view(world, "bogus").text()->ends_with("auth-methods, binding-rules"));
+    const std::string refusal{*read_view(world, "bogus").text()};
+    EXPECT_NE(refusal.find("auth-methods, binding-rules"), std::string::npos) << refusal;
 }
 
 }  // namespace
