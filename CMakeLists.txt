@@ -1,11 +1,23 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(drover VERSION 0.6.0 LANGUAGES CXX)
 
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # there are none, and the scan would read every source once more
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+
+# Debian 12 has only GCC 12 as a cross compiler for arm64 and Windows.
+if(NOT CMAKE_CROSSCOMPILING)
+  try_compile(DROVER_HAS_GCC_16 SOURCE_FROM_CONTENT version.cpp "#include <version>
+    static_assert(_GLIBCXX_RELEASE >= 16);
+    int main() {}" NO_CACHE)
+  if(NOT DROVER_HAS_GCC_16)
+    message(FATAL_ERROR "${CMAKE_CXX_COMPILER} does not use the standard library of GCC 16 or later. Put that GCC's g++ first in "
+                        "the PATH. If clang finds an older GCC, add --gcc-install-dir to its configuration file.")
+  endif()
+endif()
 
 if(NOT EXISTS ${CMAKE_BINARY_DIR}/CMakeCache.txt)  # tests/unity/build compares this copy
   file(COPY_FILE ${PROJECT_SOURCE_DIR}/CMakePresets.json ${CMAKE_BINARY_DIR}/presets.json)
@@ -48,7 +60,7 @@ endif()
 add_compile_options(-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)  # no program names its build folder
 find_program(MOLD_PROGRAM mold)
 if(MOLD_PROGRAM AND NOT CMAKE_CROSSCOMPILING)
-  add_link_options(-fuse-ld=mold)
+  set(CMAKE_LINKER_TYPE MOLD)
 endif()
 
 find_package(Threads REQUIRED)
@@ -63,12 +75,11 @@ set_property(TARGET PkgConfig::RE2 PROPERTY INTERFACE_COMPILE_OPTIONS)
 add_library(project_warnings INTERFACE)
 target_compile_options(project_warnings INTERFACE -Wall -Wextra -Wpedantic -Wconversion -Werror)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  # False alarms of g++ 12 at -O2: both fire inside the standard library's own headers. TSan does not
-  # model stand-alone fences, which Asio uses.
-  target_compile_options(project_warnings INTERFACE -Wno-restrict -Wno-maybe-uninitialized -Wno-tsan)
-else()
-  # libstdc++ 12 marks as deprecated what its own stable_sort uses, and clang says so at every call.
-  target_compile_options(project_warnings INTERFACE -Wno-deprecated-declarations)
+  # The first is a false alarm inside the standard library's own headers. TSan does not model stand-alone fences, which Asio uses.
+  target_compile_options(project_warnings INTERFACE -Wno-maybe-uninitialized -Wno-tsan)
+  if(CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)  # the cross compilers are wrong about std::string at -O2
+    target_compile_options(project_warnings INTERFACE -Wno-restrict -Wno-array-bounds -Wno-stringop-overflow -Wno-stringop-overread)
+  endif()
 endif()
 
 # The engine is also a shared library (engine/host). One way of compiling serves both; calls inside a

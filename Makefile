@@ -8,7 +8,7 @@ COMPILE = tests/unity/build $(PRESET) $(JOBS)
 FOLDER =
 SUDO = $(shell [ "$$(id -u)" = 0 ] || echo sudo)
 
-PACKAGES = g++ clang-19 cmake ninja-build pkg-config ccache mold \
+PACKAGES = clang-22 ninja-build pkg-config ccache mold \
 	libboost1.81-dev libboost-system1.81-dev libprotobuf-dev protobuf-compiler librocksdb-dev libzstd-dev zlib1g-dev \
 	libre2-dev libexpected-dev libssl-dev libcurl4-openssl-dev libarchive-dev libyaml-cpp-dev libcli11-dev libseccomp-dev libcap-dev \
 	libspdlog-dev libmimalloc-dev libjemalloc-dev libabsl-dev libldns-dev libnghttp2-dev libmsgpuck-dev tzdata libgtest-dev libgmock-dev librapidcheck-dev libbenchmark-dev \
@@ -22,8 +22,8 @@ CROSS_COMPILER = $(or $(COMPILER_$(ARCH)),$(error ARCH is "$(ARCH)"; write amd64
 PORTABLE_PACKAGES = rpm unicode-data $(if $(filter $(HOST_ARCH),$(ARCH)),,$(CROSS_COMPILER) qemu-user)
 MINGW_PACKAGE = g++-mingw-w64-x86-64-posix
 CROSS_PACKAGES = autoconf automake libtool unicode-data
-CLANG_PACKAGES = libclang-rt-19-dev
-LINT_PACKAGES = clang-format-19 clang-tidy-19 libclang-19-dev llvm-19-dev eslint mypy pyflakes3
+CLANG_PACKAGES = libclang-rt-22-dev
+LINT_PACKAGES = clang-format-22 clang-tidy-22 libclang-22-dev llvm-22-dev eslint mypy pyflakes3
 ENGINE_PACKAGES = docker.io podman runc crun conmon netavark aardvark-dns golang-github-containers-common \
 	default-jdk-headless qemu-system-x86 qemu-utils busybox-static
 

@@ -1,8 +1,8 @@
 // Everything about one verb of a timeline. The rows themselves are in sim/script/verbs: this layer
 // only passes on their functions, and calls none but the readers and `check`.
 //
-// The items of a row's lists hold C strings, because g++ 12 cannot construct a string_view inside
-// a constant initializer_list.
+// The items of a row's lists hold C strings, because the cross compilers (g++ 12) cannot construct
+// a string_view inside a constant initializer_list.
 #pragma once
 
 #include <algorithm>

@@ -26,7 +26,7 @@ int search_object(dl_phdr_info* object, std::size_t /*size*/, void* own) {
     search.unwind_table = 0;
     bool is_inside = false;
     for (int i = 0; i < object->dlpi_phnum; ++i) {
-        const ElfW(Phdr)& segment = object->dlpi_phdr[i];
+        const ElfW(Phdr) & segment = object->dlpi_phdr[i];
         const std::uintptr_t start = object->dlpi_addr + segment.p_vaddr;
         if (segment.p_type == PT_GNU_EH_FRAME) search.unwind_table = start;
         if (segment.p_type == PT_LOAD && search.address - start < segment.p_memsz) is_inside = true;

@@ -14,7 +14,7 @@ unsigned flags_of(const IP_ADAPTER_ADDRESSES& adapter) {
     const bool is_tunnel = adapter.IfType == IF_TYPE_PPP || adapter.IfType == IF_TYPE_TUNNEL;
     return (adapter.OperStatus == IfOperStatusUp ? interface_up | interface_running : 0) |
            (adapter.IfType == IF_TYPE_SOFTWARE_LOOPBACK ? interface_loopback
-            : is_tunnel                                 ? interface_point_to_point
+            : is_tunnel ? interface_point_to_point
                         : interface_broadcast | interface_multicast);
 }
 

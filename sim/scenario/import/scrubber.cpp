@@ -42,7 +42,7 @@ void simplify(google::protobuf::RepeatedPtrField<schema::Service>& services) {
             return one.port_label().empty() && service.port_label().empty();
         };
         checks.erase(std::remove_if(checks.begin(), checks.end(), lacks_port), checks.end());
-        for (int number = 0; schema::ServiceCheck & check : checks) {
+        for (int number = 0; schema::ServiceCheck& check : checks) {
             check.set_type("tcp");
             check.set_name("check-" + std::to_string(++number));
         }
@@ -95,7 +95,7 @@ state::JobPtr Scrubber::job(const state::JobPtr& original) {
         std::ranges::for_each(*group.mutable_tasks(), require_secret_providers);
     keep_allowed_fields(*job);
     for (auto written = original->task_groups().begin();
-         schema::TaskGroup & group : *job->mutable_task_groups()) {
+         schema::TaskGroup& group : *job->mutable_task_groups()) {
         for (int i = 0; i < group.tasks_size(); ++i)
             keep_dependencies(*written, written->tasks(i), *group.mutable_tasks(i));
         ++written;

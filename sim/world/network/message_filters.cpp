@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::size_t raft_kinds = std::variant_size_v<raft::MessageBody>;
 static_assert(raft_kinds == static_cast<std::size_t>(MessageKind::forwarded_request));
-static_assert(raft_kinds + std::variant_size_v<server::PeerMessage> - 1 ==
+static_assert(raft_kinds - 1 + std::variant_size_v<server::PeerMessage> ==
               static_cast<std::size_t>(MessageKind::node_registration));
 
 template <class Message>

@@ -213,7 +213,7 @@ TEST_F(RunningJob, shows_in_events_and_in_a_debug_bundle_without_its_environment
     const Outcome debug = ask({"operator", "debug", "-duration=1s", "-pprof-duration=0s",
                                "-event-topic=Job", "-event-index=1", "-output=" + output.string()});
     ASSERT_EQ(debug.code, 0) << debug.error;
-    const std::string bundle = std::filesystem::directory_iterator { output } -> path().string();
+    const std::string bundle = std::filesystem::directory_iterator{output}->path().string();
     const std::string events = read_text(bundle + "/cluster/eventstream.json").value_or("");
     EXPECT_NE(events.find("\"PLAIN\""), std::string::npos) << events;
     EXPECT_EQ(events.find("hush-hush"), std::string::npos);
