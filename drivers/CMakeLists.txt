@@ -12,7 +12,7 @@ endif()
 set(join_network ${CMAKE_CURRENT_BINARY_DIR}/join_network)
 add_custom_command(
   OUTPUT ${join_network}
-  COMMAND ${CMAKE_CXX_COMPILER} -x c -Os -static -nostdlib -ffreestanding -fno-pie -no-pie
+  COMMAND ${CMAKE_CXX_COMPILER} -x c -std=c2x -Os -static -nostdlib -ffreestanding -fno-pie -no-pie
           -fno-stack-protector -fno-asynchronous-unwind-tables -s -Wl,--build-id=none
           -Wl,-z,noseparate-code -o ${join_network} ${CMAKE_CURRENT_SOURCE_DIR}/docker/join_network.c
   DEPENDS docker/join_network.c

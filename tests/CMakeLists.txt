@@ -1,4 +1,7 @@
 find_package(benchmark REQUIRED)
+# clang reports these even in system headers: std::aligned_storage in RapidCheck, and __COUNTER__ in the macro BENCHMARK.
+target_compile_options(rapidcheck INTERFACE $<$<CXX_COMPILER_ID:Clang>:-Wno-deprecated-declarations>)
+target_compile_options(benchmark::benchmark_main INTERFACE $<$<CXX_COMPILER_ID:Clang>:-Wno-c2y-extensions>)
 
 # drover_test(NAME DEPENDS...): the folder's *_test.cpp as one GoogleTest executable and one test.
 function(drover_test name)
