@@ -8,13 +8,11 @@ COMPILE = tests/unity/build $(PRESET) $(JOBS)
 FOLDER =
 SUDO = $(shell [ "$$(id -u)" = 0 ] || echo sudo)
 
-PACKAGES = clang-22 ninja-build pkg-config ccache mold \
+PACKAGES = clang-22 g++-12 ninja-build pkg-config ccache mold \
 	libboost1.81-dev libboost-system1.81-dev libprotobuf-dev protobuf-compiler librocksdb-dev libzstd-dev zlib1g-dev \
 	libre2-dev libexpected-dev libssl-dev libcurl4-openssl-dev libarchive-dev libyaml-cpp-dev libcli11-dev libseccomp-dev libcap-dev \
 	libspdlog-dev libmimalloc-dev libjemalloc-dev libabsl-dev libldns-dev libnghttp2-dev libmsgpuck-dev tzdata libgtest-dev libgmock-dev librapidcheck-dev libbenchmark-dev \
-	file dpkg-dev containernetworking-plugins iproute2 iptables nftables vde-switch vde-wirefilter curl python3 node-typescript $(NPM_PACKAGE)
-# Some builds of Node.js include npm, and conflict with Debian's package of it.
-NPM_PACKAGE = $(if $(shell command -v npm),,npm)
+	file dpkg-dev containernetworking-plugins iproute2 iptables nftables vde-switch vde-wirefilter curl python3 node-typescript
 TEST_PACKAGES = chromium-headless-shell python3-grpcio python3-msgpack procps haproxy valgrind
 COMPILER_amd64 = g++-x86-64-linux-gnu
 COMPILER_arm64 = g++-aarch64-linux-gnu
@@ -35,12 +33,21 @@ define install
 	DEBIAN_FRONTEND=noninteractive $(SUDO) apt-get install -y --no-install-recommends $$missing; fi
 endef
 
+# require NAME, VERSION, COMMAND: Debian 12 has no package of that version, so it must be installed already.
+define require
+	@found=$$($(3) 2>/dev/null | grep -m 1 -oE '[0-9]+(\.[0-9]+)+'); printf '%s\n' $(2) "$$found" | sort -CV || \
+	{ echo "Drover needs $(1) $(2) or later, but \`$(3)\` gives $${found:-nothing}. Install it, and put it first in the PATH." >&2; exit 2; }
+endef
+
 .PHONY: help
 help: ## this list
 	@grep -hE '^[a-z0-9-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/:.*## / — /' | sort
 
 .PHONY: deps
-deps: ## install what a build needs (Debian 12; only what is missing)
+deps: ## check the versions of GCC, CMake and Node.js, and install the missing packages (Debian 12)
+	$(call require,GCC,16,g++ -dumpfullversion)
+	$(call require,CMake,4.4,cmake --version)
+	$(call require,Node.js,26,node --version)
 	$(call install,$(PACKAGES))
 
 .PHONY: deps-clang
