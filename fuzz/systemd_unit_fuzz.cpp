@@ -22,7 +22,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const migration::Findings with_itself = migration::compare_units("nomad.service", unit, unit);
     ENSURE(std::ranges::all_of(with_itself, [](const migration::Finding& finding) {
         return finding.kind != migration::Finding::Kind::differs ||
-               finding.text.find("ExecStart=") != std::string::npos;
+               finding.text.contains("ExecStart=");
     }));
     return 0;
 }

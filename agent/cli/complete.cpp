@@ -19,9 +19,7 @@ using schema::JsonValue;
 // Returns the context of /v1/search that has the objects which the command takes as its argument.
 std::string_view context_of(const Command& command, const Flags& flags) {
     if (flags.on("job")) return "jobs";  // with -job, the argument is a job
-    const auto takes = [&](std::string_view argument) {
-        return command.usage.find(argument) != std::string_view::npos;
-    };
+    const auto takes = [&](std::string_view argument) { return command.usage.contains(argument); };
     for (const schema::SearchContext& context : schema::search_contexts()) {
         if (std::ranges::any_of(split(context.options->completes(), ' ', EmptyParts::skip), takes))
             return context.name();

@@ -104,7 +104,7 @@ int open_web_ui(const Invocation& invocation) {
     if (invocation.flags.on("authenticate")) {
         const auto reply = api.put("/v1/acl/token/onetime", JsonValue::Object{});
         if (reply) {
-            page += (page.find('?') == std::string::npos ? "?ott=" : "&ott=") +
+            page += (!page.contains('?') ? "?ott=" : "&ott=") +
                     text(at(reply->json, "OneTimeToken"), "OneTimeSecretID");
         } else {
             std::cerr << "Warning: the page will not be signed in: " << reply.error().message

@@ -279,7 +279,7 @@ LabelsPtr NodeGauges::labels_of_task(Pass& pass, const client::records::StoredAl
                                         {"task_group", allocation.task_group()},
                                         {"task", task}});
     const bool wants_meta = telemetry_.include_alloc_metadata_in_metrics;
-    const bool may_be_child = allocation.job_id().find('/') != std::string::npos;
+    const bool may_be_child = allocation.job_id().contains('/');
     if (!stored.job || (!wants_meta && !may_be_child)) return labels;
     const auto [job, is_new] = pass.jobs.try_emplace({stored.job->name(), allocation.task_group()});
     if (is_new) job->second = stored.job->with_only(allocation.task_group());

@@ -28,10 +28,8 @@ Result<void> check_variable(const SecretPlugins& plugins, const schema::StringPa
     const auto refuse = [&](const std::string& reason) {
         return fail(Errc::invalid_argument, "env " + drover::quoted(pair.key()) + reason);
     };
-    if ((pair.key() + pair.value()).find('\0') != std::string::npos)
-        return refuse(" has a NUL byte: remove it");
-    if (pair.key().find('=') != std::string::npos ||
-        (!plugins.allowed_env && loads_code(pair.key())))
+    if ((pair.key() + pair.value()).contains('\0')) return refuse(" has a NUL byte: remove it");
+    if (pair.key().contains('=') || (!plugins.allowed_env && loads_code(pair.key())))
         return refuse(" could change the plugin's code: remove it");
     if (plugins.allowed_env && std::ranges::count(*plugins.allowed_env, pair.key()) == 0)
         return refuse(" is not in this node's client.secret_plugin_env_allowlist: remove it");
@@ -56,11 +54,11 @@ Result<std::string> secret_plugin_version(const std::filesystem::path& file) {
 // An error never quotes the plugin's output, which may hold the secret.
 Result<JsonValue> fetch_from_plugin(const SecretPlugins& plugins, const schema::Secret& block,
                                     PluginVariables variables) {
-    if (block.provider().find('/') != std::string::npos)
+    if (block.provider().contains('/'))
         return fail(Errc::invalid_argument, "the name of a provider has no slash");
     if (!block.config().empty())
         return fail(Errc::invalid_argument, "a plugin takes no config block: use env");
-    if (block.path().find('\0') != std::string::npos)
+    if (block.path().contains('\0'))
         return fail(Errc::invalid_argument, "the path has a NUL byte: remove it");
     variables["CPI_OPERATION"] = "fetch";
     for (const schema::StringPair& pair : block.env()) {

@@ -57,7 +57,7 @@ Result<io::CurlRequest> aws_request(const Settings& settings, const std::string&
         setting(settings, "endpoint", "AWS_ENDPOINT_URL",
                 service + "." + *region +
                     (region->starts_with("cn-") ? ".amazonaws.com.cn" : ".amazonaws.com"));
-    if (url.find("://") == std::string::npos) url.insert(0, "https://");
+    if (!url.contains("://")) url.insert(0, "https://");
     return io::CurlRequest{.url = url,
                            .timeout = std::chrono::seconds{10},
                            .headers = std::move(headers),

@@ -46,8 +46,7 @@ io::CurlRequest curl_request(const Endpoint& endpoint, const Call& call) {
         request.connect_to = std::exchange(url.host, endpoint.server_name) + ":" + url.port;
     request.url = url.origin() + url.path + call.target;
     if (!is_vault && !call.space.empty())
-        request.url += (call.target.find('?') == std::string::npos ? "?ns=" : "&ns=") +
-                       percent_encoded(call.space);
+        request.url += (!call.target.contains('?') ? "?ns=" : "&ns=") + percent_encoded(call.space);
     const auto add = [&](const char* name, const std::string& value) {
         if (!value.empty()) request.headers.push_back(name + value);
     };

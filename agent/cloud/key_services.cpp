@@ -94,7 +94,7 @@ Result<std::string> decrypt_with(const KeyService& service, const std::string& e
 Result<void> renew_token_of(const KeyService& service) {
     auto self = call_vault(service.settings, "auth/token/renew-self", Json::Object{});
     // A token without a lease, such as a root token, needs no renewal.
-    if (self || self.error().message.find("answered 400") != std::string::npos) return {};
+    if (self || self.error().message.contains("answered 400")) return {};
     return tl::unexpected{self.error()};
 }
 

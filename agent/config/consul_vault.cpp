@@ -179,7 +179,7 @@ Result<std::string> expanded_address(const std::string& address) {
     }
     const std::size_t scheme = word.find("://");
     const std::size_t host = scheme == std::string::npos ? 0 : scheme + 3;
-    if (host == word.size() || word.rfind(':') == host || word.find("[]") != std::string::npos)
+    if (host == word.size() || word.rfind(':') == host || word.contains("[]"))
         return fail(Errc::invalid_argument, "no address of this machine matches");
     return word;
 }
@@ -196,13 +196,12 @@ Result<void> complete_endpoint(Endpoint& endpoint, const std::string& label,
         }
         address = *expanded;
     }
-    if (address.find("://") == std::string::npos)
-        address.insert(0, uses_tls ? "https://" : "http://");
+    if (!address.contains("://")) address.insert(0, uses_tls ? "https://" : "http://");
     while (address.ends_with('/')) address.pop_back();
     const bool is_socket = address.starts_with("unix://");
     // Credentials are rejected because the address appears in log lines and in the environment of
     // tasks.
-    if (!is_socket && address.find('@') != std::string::npos)
+    if (!is_socket && address.contains('@'))
         return fail(Errc::invalid_argument, label + ": address must not hold a user or a password");
     const bool is_known =
         is_socket || address.starts_with("http://") || address.starts_with("https://");

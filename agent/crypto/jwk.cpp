@@ -125,9 +125,9 @@ Result<Key> key_from_pem(std::string_view pem) {
         return Owned<BIO, BIO_free>{BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size()))};
     };
     EVP_PKEY* raw_key = nullptr;
-    if (pem.find("PRIVATE KEY-----") != std::string_view::npos) {
+    if (pem.contains("PRIVATE KEY-----")) {
         raw_key = PEM_read_bio_PrivateKey(source().get(), nullptr, no_password, nullptr);
-    } else if (pem.find("PUBLIC KEY-----") != std::string_view::npos) {
+    } else if (pem.contains("PUBLIC KEY-----")) {
         raw_key = PEM_read_bio_PUBKEY(source().get(), nullptr, no_password, nullptr);
     } else if (!pem.empty()) {
         const Owned<X509, X509_free> certificate{

@@ -14,7 +14,7 @@ bool names_secret(std::string_view name) {
                            [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
     for (const char* const part :
          {"token", "secret", "pass", "key", "auth", "credential", "license", "encrypt"}) {
-        if (lower.find(part) != std::string::npos) return true;
+        if (lower.contains(part)) return true;
     }
     return false;
 }

@@ -99,7 +99,7 @@ private:
     }
 
     std::string_view whole_, left_, right_;
-    bool has_lines_{whole_.find('\n') != std::string_view::npos};
+    bool has_lines_{whole_.contains('\n')};
     std::size_t line_ = 1, counted_ = 0;
     std::vector<Piece> pieces_;
 };

@@ -21,8 +21,6 @@ struct Piece {
 // Returns the index after the closing quote of the string or character literal that starts at `at`.
 [[nodiscard]] std::size_t end_of_quoted(std::string_view text, std::size_t at);
 
-[[nodiscard]] inline bool is_space(char c) {
-    return ascii_blanks.find(c) != std::string_view::npos;
-}
+[[nodiscard]] inline bool is_space(char c) { return ascii_blanks.contains(c); }
 
 }  // namespace drover::agent::go_template

@@ -23,9 +23,7 @@ struct Verb {
     std::int64_t width = 0, precision = -1;
     char letter = 'v';
 
-    [[nodiscard]] bool is(std::string_view letters) const {
-        return letters.find(letter) != std::string_view::npos;
-    }
+    [[nodiscard]] bool is(std::string_view letters) const { return letters.contains(letter); }
     [[nodiscard]] Verb with(char other) const {
         Verb verb = *this;
         verb.letter = other;

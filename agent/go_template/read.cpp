@@ -196,7 +196,7 @@ private:
     Expression word() {
         std::size_t size = 0;
         while (size < left_.size() && !is_space(left_[size]) &&
-               std::string_view{"()|,"}.find(left_[size]) == std::string_view::npos) {
+               !std::string_view{"()|,"}.contains(left_[size])) {
             ++size;
         }
         // A field access may follow a function name, as in sprig_now.Year.

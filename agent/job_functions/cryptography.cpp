@@ -35,7 +35,7 @@ tl::expected<KeyPtr, std::string> read_key(const std::string& text) {
     KeyPtr key{PEM_read_bio_PrivateKey(bytes.get(), nullptr, no_passphrase, &is_protected)};
     ERR_clear_error();
     if (key && EVP_PKEY_get_base_id(key.get()) == EVP_PKEY_RSA) return key;
-    const bool is_of_ssh = text.find("BEGIN OPENSSH PRIVATE KEY") != std::string::npos;
+    const bool is_of_ssh = text.contains("BEGIN OPENSSH PRIVATE KEY");
     std::string reason = "argument 2 is not an RSA private key in PEM form";
     if (is_protected) reason = "the private key has a passphrase; give a key without one";
     if (is_of_ssh) reason += "; ssh-keygen -p -m PEM -f FILE converts an OpenSSH key";
@@ -49,7 +49,7 @@ tl::expected<std::string, std::string> hash_password(const std::string& password
         return tl::unexpected{"has " + std::to_string(password.size()) + " bytes; bcrypt takes " +
                               std::to_string(password_bytes_max) + " at most"};
     }
-    if (password.find('\0') != std::string::npos) {
+    if (password.contains('\0')) {
         return tl::unexpected{std::string{"holds a zero byte, where bcrypt would end"}};
     }
     std::array<char, CRYPT_GENSALT_OUTPUT_SIZE> salt{};

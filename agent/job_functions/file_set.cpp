@@ -84,7 +84,7 @@ Result<std::vector<std::string>> file_set(const std::string& folder, const std::
     if (!expression.ok()) {
         return fail(Errc::invalid_argument, "\"" + pattern + "\" is not a valid file name pattern");
     }
-    const bool any_depth = below.find("**") != std::string::npos;
+    const bool any_depth = below.contains("**");
     const auto depth = std::count(below.begin(), below.end(), '/');
     const fs::path start = top.empty() ? fs::path{"."} : top;
     fs::recursive_directory_iterator entry{start, fs::directory_options::skip_permission_denied,

@@ -46,8 +46,7 @@ bool certificate_names(const io::Certificate& certificate, const std::string& ex
 bool is_server_of_a_region(const io::Certificate& certificate) {
     const auto names_server = [](const std::string& name) {
         return name.starts_with("server.") && name.ends_with(".nomad") &&
-               name.size() > std::string_view{"server..nomad"}.size() &&
-               name.find('*') == std::string::npos;
+               name.size() > std::string_view{"server..nomad"}.size() && !name.contains('*');
     };
     return names_server(certificate.name) ||
            std::ranges::any_of(certificate.dns_names, names_server);

@@ -34,10 +34,9 @@ bool is_inside(std::string_view path) {
 // system see the allocation's directories at these paths.
 bool is_own_root(std::string_view target) {
     constexpr std::array roots{"/alloc", "/local", "/secrets"};
-    return target.find("..") == std::string_view::npos &&
-           std::ranges::any_of(roots, [&](std::string_view root) {
-               return target == root || target.starts_with(std::string{root} + "/");
-           });
+    return !target.contains("..") && std::ranges::any_of(roots, [&](std::string_view root) {
+        return target == root || target.starts_with(std::string{root} + "/");
+    });
 }
 
 bool leads_out(int root, const std::string& link) {

@@ -63,7 +63,7 @@ void read_own_keys(ContainerBuilder& builder) {
     }
     if (!options.empty()) builder.host["SecurityOpt"] = std::move(options);
     const std::string users = reader.text("userns").value_or("");
-    if (users.find('/') != std::string::npos || users.starts_with("container:")) {
+    if (users.contains('/') || users.starts_with("container:")) {
         reader.refuse("userns", "must not join another's users, as \"" + users + "\" does");
     }
     if (!users.empty()) builder.host["UsernsMode"] = users;
@@ -77,7 +77,7 @@ void read_init_path(ContainerBuilder& builder) {
     if (path.empty()) return;
     if (!bool_in(builder.host, {"Init"}))
         return builder.accept_with_warning("init_path", "set init = true");
-    if (!path.starts_with('/') || path.find(':') != std::string::npos) {
+    if (!path.starts_with('/') || path.contains(':')) {
         builder.reader.refuse("init_path", "must be an absolute path without a colon");
     }
     if (!builder.policy.volumes) {

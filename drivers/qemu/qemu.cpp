@@ -42,10 +42,10 @@ std::string found_on_host(const std::string& path, const TaskSpec& spec, bool is
 }
 
 void check_arguments(const Machine& machine, const QemuOptions& options, ConfigReader& reader) {
-    const bool allowed = options.emulators_allowed.empty()
-                             ? machine.emulator.starts_with("qemu-system-") &&
-                                   machine.emulator.find('/') == std::string::npos
-                             : holds(options.emulators_allowed, machine.emulator);
+    const bool allowed =
+        options.emulators_allowed.empty()
+            ? machine.emulator.starts_with("qemu-system-") && !machine.emulator.contains('/')
+            : holds(options.emulators_allowed, machine.emulator);
     if (!allowed) {
         reader.refuse("emulator", "\"" + machine.emulator +
                                       "\" is not allowed here; see emulators_allowlist of the "

@@ -41,7 +41,7 @@ std::string percent_encoded(std::string_view text, std::string_view kept) {
         const bool is_unreserved = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
                                    (c >= '0' && c <= '9') || c == '-' || c == '.' || c == '_' ||
                                    c == '~';
-        if (is_unreserved || kept.find(c) != std::string_view::npos) {
+        if (is_unreserved || kept.contains(c)) {
             result += c;
             continue;
         }

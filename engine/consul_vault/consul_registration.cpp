@@ -56,7 +56,7 @@ Json check_registration(const client::CheckTarget& target) {
         return json;
     }
     json.set("Interval", duration_text(Duration{check.interval()}));
-    const bool is_ipv6 = target.address.find(':') != std::string::npos;
+    const bool is_ipv6 = target.address.contains(':');
     const std::string endpoint =
         (is_ipv6 ? "[" + target.address + "]" : target.address) + ":" + std::to_string(target.port);
     if (check.type() == "tcp") {

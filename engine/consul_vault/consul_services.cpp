@@ -261,8 +261,7 @@ void ConsulServices::write(Turn& turn, const std::string& id, Call call, bool is
         } else {
             // "Not found" means that Consul has lost the token, or that the token has not reached
             // every server yet. The token is therefore replaced only after repeated failures.
-            const bool is_lost =
-                answer.status == forbidden && answer.error.find("not found") != std::string::npos;
+            const bool is_lost = answer.status == forbidden && answer.error.contains("not found");
             if (is_lost && entry.failures > 1 && entry.token)
                 later.parts.revocations.revoke(later, *std::exchange(entry.token, {}));
             entry.has_changed = true;
@@ -327,7 +326,7 @@ void ConsulServices::remove(Turn& turn, const std::string& id, const Entry& entr
     ++open_steps_;
     send(turn, std::move(call), [=](Turn& later, ConsulServices& self, const Answer& answer) {
         Entry& same = self.entries_.at(id);
-        const bool is_unknown = answer.error.find("Unknown service") != std::string::npos ||
+        const bool is_unknown = answer.error.contains("Unknown service") ||
                                 answer.status == no_such_entry || answer.is_refusal();
         if (!answer.ok() && (is_listed || !is_unknown)) {
             SOMETIMES("consul_vault.deregistration_fails");

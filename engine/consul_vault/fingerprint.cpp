@@ -53,7 +53,7 @@ Json consul_attributes(const Json& self, const std::string& prefix,
     const Json& details = member(self, "DebugConfig");
     const std::string version = text_in(config, "Version");
     if (version.empty()) return {};
-    const bool is_enterprise = version.find("+ent") != std::string::npos;
+    const bool is_enterprise = version.contains("+ent");
     const auto word = [](bool truth) { return truth ? "true" : "false"; };
     Json found = Json::Object{{prefix + "version", version},
                               {prefix + "sku", is_enterprise ? "ent" : "oss"},

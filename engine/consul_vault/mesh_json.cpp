@@ -76,7 +76,7 @@ Json sidecar_registration(const client::ServiceInstance& instance) {
     checks.emplace_back(Json::Object{{"Name", "Connect Sidecar Aliasing " + instance.id},
                                      {"AliasService", instance.id}});
     const std::string host =
-        port.host_ip().find(':') == std::string::npos ? port.host_ip() : "[" + port.host_ip() + "]";
+        !port.host_ip().contains(':') ? port.host_ip() : "[" + port.host_ip() + "]";
     if (!block.disable_default_tcp_check())
         checks.emplace_back(
             Json::Object{{"Name", client::sidecar_check_name},

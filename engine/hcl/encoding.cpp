@@ -59,7 +59,7 @@ tl::expected<std::string, std::string> utf8_text(std::string bytes) {
     if (text.size() > 1 && text[0] == '\0' && text[1] != '\0') return from_utf16(text, true);
     if (text.starts_with("\xEF\xBB\xBF"sv)) bytes.erase(0, 3);
     // Very old editors end lines with a lone carriage return.
-    if (bytes.find('\n') == std::string::npos) std::replace(bytes.begin(), bytes.end(), '\r', '\n');
+    if (!bytes.contains('\n')) std::replace(bytes.begin(), bytes.end(), '\r', '\n');
     return bytes;
 }
 

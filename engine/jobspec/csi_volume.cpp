@@ -33,7 +33,7 @@ void validate_csi_capability(const schema::CsiCapability& capability, Findings f
 void validate_csi_volume(const schema::CsiVolume& volume, Findings findings) {
     const std::string& id = volume.id();
     findings.require(id.size() <= csi_id_bytes_max && escaped_for_terminal(id) == id &&
-                         id.find('/') == std::string::npos && id != "." && id != "..",
+                         !id.contains('/') && id != "." && id != "..",
                      "id is " + drover::quoted(id) +
                          "; write up to 256 bytes without slashes and control characters");
     findings.require(volume.clone_id().empty() || volume.snapshot_id().empty(),

@@ -156,8 +156,7 @@ private:
         const bool valid = !name.empty() && name.size() <= 128 && name.front() != '/' &&
                            std::ranges::all_of(name, [&](char c) {
                                return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
-                                      (c >= '0' && c <= '9') ||
-                                      naming.besides.find(c) != std::string_view::npos;
+                                      (c >= '0' && c <= '9') || naming.besides.contains(c);
                            });
         if (!valid) {
             report(rule.name_range,

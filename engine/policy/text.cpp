@@ -125,7 +125,7 @@ private:
     }
 
     [[nodiscard]] bool is_one_of(std::string_view letters) const {
-        return letters.find(at_.current()) != std::string_view::npos;
+        return letters.contains(at_.current());
     }
     void skip_blanks() {
         while (!at_.at_end() && is_one_of(" \t\r\n")) at_.advance();

@@ -18,8 +18,7 @@ constexpr const char* env_not_utf8 = "is not UTF-8; save the file as UTF-8";
 bool is_name(std::string_view text) {
     return !text.empty() &&
            (std::isalpha(static_cast<unsigned char>(text[0])) != 0 || text[0] == '_') &&
-           text.find_first_of(blanks) == std::string_view::npos &&
-           text.find("\u00a0") == std::string_view::npos;
+           text.find_first_of(blanks) == std::string_view::npos && !text.contains("\u00a0");
 }
 
 tl::unexpected<Error> wrong(std::size_t line, const std::string& what) {
@@ -62,7 +61,7 @@ Result<std::string> value_in(std::string_view text, std::size_t line) {
     for (std::size_t at = 0; at < text.size() && text[at] != '#'; ++at) {
         if (text[at] != '"' && text[at] != '\'') {
             value += text[at];
-            if (blanks.find(text[at]) == std::string_view::npos) size = value.size();
+            if (!blanks.contains(text[at])) size = value.size();
             continue;
         }
         const std::size_t end = end_of_string(text, at);
@@ -82,7 +81,7 @@ Result<std::string> value_in(std::string_view text, std::size_t line) {
         at = end;
     }
     if (!is_utf8(value)) return wrong(line, env_not_utf8);
-    if (value.find('\0') != std::string::npos)
+    if (value.contains('\0'))
         return wrong(line, "has a zero byte, which no environment can hold; remove it");
     return value.substr(0, size);
 }

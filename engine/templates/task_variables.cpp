@@ -13,8 +13,7 @@ namespace drover::templates {
 namespace {
 
 bool names_secrets(const std::string& path) {
-    return path.find("secrets") != std::string::npos ||
-           path.find("NOMAD_SECRETS_DIR") != std::string::npos;
+    return path.contains("secrets") || path.contains("NOMAD_SECRETS_DIR");
 }
 
 Redaction redaction_of(const client::StartTask& start, const schema::Node& node,

@@ -12,9 +12,7 @@
 
 namespace drover::io {
 
-[[nodiscard]] inline bool is_template(const std::string& text) {
-    return text.find("{{") != std::string::npos;
-}
+[[nodiscard]] inline bool is_template(const std::string& text) { return text.contains("{{"); }
 // Returns the text with its templates expanded. The result is empty if no address matches. An error
 // names the function or argument and its valid values.
 [[nodiscard]] Result<std::string> expand_template(const std::string& text,

@@ -19,9 +19,7 @@ bool is_shallow(const std::string& xml) {
             (xml[at + 1] == '?' && at > 3))
             return false;
         const std::string_view tag = std::string_view{xml}.substr(at, end - at);
-        if (tag.find('\'') != std::string_view::npos ? at > 3
-                                                     : std::ranges::count(tag, '"') % 2 != 0)
-            return false;
+        if (tag.contains('\'') ? at > 3 : std::ranges::count(tag, '"') % 2 != 0) return false;
         depth += tag.starts_with("</") ? -1 : tag.ends_with('/') ? 0 : 1;
     }
     return depth <= depth_max;

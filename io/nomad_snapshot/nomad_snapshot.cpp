@@ -96,8 +96,7 @@ Result<migration::ImportedCluster> read_nomad_snapshot(std::string_view file,
     auto cluster = migration::import_snapshot(*meta, records, keys);
     // Damage explains any other error, so it is reported first.
     const std::string records_sum = entries.sum(), sums = entries.small_entry("SHA256SUMS");
-    if (sums.find(meta_sum + "  meta.json") == std::string::npos ||
-        sums.find(records_sum + "  state.bin") == std::string::npos)
+    if (!sums.contains(meta_sum + "  meta.json") || !sums.contains(records_sum + "  state.bin"))
         return fail(Errc::corrupt,
                     "Nomad's snapshot does not match its checksums, so it is damaged or cut short; "
                     "save another one");

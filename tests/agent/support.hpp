@@ -37,7 +37,7 @@ bool eventually(Condition condition) {
 }
 
 inline bool mentions(const std::string& text, const std::string& part) {
-    return text.find(part) != std::string::npos;
+    return text.contains(part);
 }
 
 }  // namespace drover::agent::cluster

@@ -157,9 +157,9 @@ TEST(InstalledPages, hold_no_hidden_blocks) {
     ASSERT_NE(pipe, nullptr);
     std::string text;
     for (int c = 0; (c = std::fgetc(pipe.get())) != EOF;) text += static_cast<char>(c);
-    EXPECT_NE(text.find("$ drover operator upgrade finalize\n"), std::string::npos);
+    EXPECT_TRUE(text.contains("$ drover operator upgrade finalize\n"));
     for (const char* hidden : {"<!--", "\n-->", "begin-with-release", "rm -rf /var/lib/drover/*"})
-        EXPECT_EQ(text.find(hidden), std::string::npos) << hidden;
+        EXPECT_FALSE(text.contains(hidden)) << hidden;
 }
 
 INSTANTIATE_TEST_SUITE_P(Manual, Page, testing::ValuesIn(pages()), page_test_name);

@@ -23,7 +23,7 @@ protected:
     }
     void TearDown() override {
         if (IsSkipped()) return;
-        EXPECT_EQ(content_of("/proc/self/mountinfo").find(root_.path()), std::string::npos)
+        EXPECT_FALSE(content_of("/proc/self/mountinfo").contains(root_.path()))
             << "a mount was left behind";
     }
 
@@ -66,7 +66,7 @@ protected:
     std::optional<Exec> driver_;
 };
 
-#define EXPECT_HAS(text, part) EXPECT_NE((text).find(part), std::string::npos) << (text)
-#define EXPECT_HAS_NOT(text, part) EXPECT_EQ((text).find(part), std::string::npos) << (text)
+#define EXPECT_HAS(text, part) EXPECT_TRUE((text).contains(part)) << (text)
+#define EXPECT_HAS_NOT(text, part) EXPECT_FALSE((text).contains(part)) << (text)
 
 }  // namespace drover::drivers

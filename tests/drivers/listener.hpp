@@ -27,8 +27,8 @@ public:
     }
     [[nodiscard]] bool hears(const std::string& text) const {
         std::unique_lock guard{state_->mutex};
-        return state_->changed.wait_for(
-            guard, patience, [&] { return state_->output.find(text) != std::string::npos; });
+        return state_->changed.wait_for(guard, patience,
+                                        [&] { return state_->output.contains(text); });
     }
     [[nodiscard]] std::string output() const {
         const std::lock_guard guard{state_->mutex};

@@ -55,7 +55,7 @@ TEST(Layers, an_unknown_folder_is_reported) {
     for (const char* path : {"agent/misc/a.cpp", "agent/server/misc/a.cpp", "io/net/misc/a.hpp"}) {
         const Lines found = with_file(path);
         ASSERT_EQ(found.size(), 1U) << path;
-        EXPECT_NE(found[0].find("unknown folder"), std::string::npos) << found[0];
+        EXPECT_TRUE(found[0].contains("unknown folder")) << found[0];
     }
 }
 

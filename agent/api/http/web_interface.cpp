@@ -9,7 +9,7 @@ namespace drover::agent {
 
 bool comes_from_web_interface(const io::HttpRequest& request) {
     const std::string* const page = io::find_header(request.headers, "Referer");
-    return page != nullptr && page->find("/ui/") != std::string::npos;
+    return page != nullptr && page->contains("/ui/");
 }
 
 bool depends_on_referer(const io::HttpRequest& request) {

@@ -85,7 +85,7 @@ Result<void> check_method_keys(const schema::AclAuthMethodConfig& config) {
         const std::string& pem = config.jwt_validation_pub_keys(at);
         const std::string prefix = "JWTValidationPubKeys[" + std::to_string(at) + "]: ";
         // A private key is rejected because anyone who can read the auth method sees this field.
-        if (pem.find("PRIVATE KEY-----") != std::string::npos)
+        if (pem.contains("PRIVATE KEY-----"))
             return fail(Errc::invalid_argument,
                         prefix + "it is a private key; give the public one");
         if (const auto key = jwt::key_from_pem(pem); !key)
@@ -93,7 +93,7 @@ Result<void> check_method_keys(const schema::AclAuthMethodConfig& config) {
     }
     const std::string& pem = config.oidc_client_assertion().private_key().pem_key();
     if (pem.empty() || pem == state::redacted_text) return {};
-    if (pem.find("PRIVATE KEY-----") == std::string::npos)
+    if (!pem.contains("PRIVATE KEY-----"))
         return fail(Errc::invalid_argument, "PemKey: it is not a private key in PEM form");
     const auto key = jwt::key_from_pem(pem);
     if (key) return {};

@@ -16,7 +16,7 @@ constexpr char encoded_token_mark = '~';
 
 bool is_plain_in_token(char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-           std::string_view{"-._~/:@=,"}.find(c) != std::string_view::npos;
+           std::string_view{"-._~/:@=,"}.contains(c);
 }
 
 }  // namespace

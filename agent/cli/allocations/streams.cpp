@@ -52,7 +52,7 @@ Result<void> stream_objects(ApiClient& api, const std::string& path, const Param
     });
     // After a response has started, the agent reports an error as plain text in the body.
     const bool has_rest = pending.find_first_not_of(" \r\n") != std::string::npos;
-    if (read && has_rest && pending.find('{') == std::string::npos)
+    if (read && has_rest && !pending.contains('{'))
         return fail(Errc::internal, clean_text(pending, 1000));
     return read ? streamed : read;
 }

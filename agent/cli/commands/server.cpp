@@ -31,7 +31,7 @@ int server_members(const Invocation& invocation) {
     for (const auto& member : members) {
         const JsonValue& tags = at(member, "Tags");
         std::string address = text(member, "Addr");
-        if (address.find(':') != std::string::npos) address = "[" + address + "]";
+        if (address.contains(':')) address = "[" + address + "]";
         const bool leads =
             text(tags, "leader") == "1" || leading == address + ":" + text(tags, "port");
         Row row{text(member, "Name"), text(member, "Addr"),

@@ -34,7 +34,7 @@ bool names_secret(const std::string& name, const JsonValue& value) {
     for (char& c : lower) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
     for (const char* const part :
          {"token", "secret", "passw", "credential", "encrypt", "private", "authorization"}) {
-        if (lower.find(part) != std::string::npos) return true;
+        if (lower.contains(part)) return true;
     }
     return lower.ends_with("auth") || (lower.ends_with("key") && name != "Key");
 }

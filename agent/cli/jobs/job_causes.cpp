@@ -45,8 +45,7 @@ bool repeats_cause(const schema::JsonValue& wait, const schema::JsonValue& cause
     const bool is_its_wait =
         text(wait, "ID") == text(own, "ID") ||
         (text(wait, "Kind") == text(own, "Kind") && reason == text(own, "Reason"));
-    return is_its_wait &&
-           (reason.find(said) != std::string::npos || said.find(reason) != std::string::npos);
+    return is_its_wait && (reason.contains(said) || said.contains(reason));
 }
 
 }  // namespace

@@ -69,9 +69,8 @@ constexpr std::string_view all_downloaded = "all\n";
 
 bool is_downloaded(const std::string& notes, const std::string& mark,
                    const schema::TaskArtifact& artifact) {
-    return notes.find(mark) != std::string::npos ||
-           (notes.starts_with(all_downloaded) &&
-            artifact.relative_dest().find("secrets") == std::string::npos);
+    return notes.contains(mark) ||
+           (notes.starts_with(all_downloaded) && !artifact.relative_dest().contains("secrets"));
 }
 
 // A URL without a path gives the file no name, so the destination does, unless it is a folder.

@@ -26,7 +26,7 @@ constexpr std::size_t body_bytes_read_max = std::size_t{64} << 10;
 bool consists_of(std::string_view text, std::string_view beside_letters_and_digits) {
     return !text.empty() && std::ranges::all_of(text, [&](char c) {
         return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
-               beside_letters_and_digits.find(c) != std::string_view::npos;
+               beside_letters_and_digits.contains(c);
     });
 }
 bool is_http_token(std::string_view text) { return consists_of(text, "!#$%&'*+-.^_`|~"); }

@@ -177,7 +177,7 @@ lookups::Lookup lookup_in_consul(const ConsulAccess& access, const ConsulRead& r
     Call call{"GET", read.path, access.token,
               read.query.space.empty() ? access.space : read.query.space};
     const auto add = [](Call& to, const std::string& name, const std::string& value) {
-        to.target += (to.target.find('?') == std::string::npos ? '?' : '&') + name + '=' + value;
+        to.target += (!to.target.contains('?') ? '?' : '&') + name + '=' + value;
     };
     for (const auto& [name, value] : read.query.parameters) add(call, name, percent_encoded(value));
     const auto fetch = [=](std::uint64_t after, const std::stop_token& cancelled,
@@ -301,7 +301,7 @@ Json ask_for_node(const AskConsul& ask, const Arguments& arguments) {
 
 Json ask_for_nodes(const AskConsul& ask, const Arguments& arguments) {
     const std::string text = first_text(arguments);
-    const Shape shape = [is_near = text.find('~') != std::string::npos](const Json& answer) {
+    const Shape shape = [is_near = text.contains('~')](const Json& answer) {
         Json::Array nodes;
         for (const Json& node : items_of(answer)) nodes.push_back(catalog_node(node));
         return is_near ? Json{std::move(nodes)} : sorted_by(std::move(nodes), "Node", "Address");

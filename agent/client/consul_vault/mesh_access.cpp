@@ -21,7 +21,7 @@ std::string without_http_scheme(const std::string& address) {
 }
 
 tl::unexpected<Error> bootstrap_error(const std::string& output, bool has_token) {
-    const auto says = [&](const char* words) { return output.find(words) != std::string::npos; };
+    const auto says = [&](const char* words) { return output.contains(words); };
     std::string text = "`consul connect envoy` has failed: " +
                        clean_text(trimmed(output), bootstrap_error_bytes_max);
     if (says("code: 403"))
@@ -48,8 +48,7 @@ MeshAccess::MeshAccess(const ConsulCluster& cluster, const consul_vault::Attribu
     if (grpc_address_.empty())
         grpc_address_ = (http.starts_with("unix:") ? "127.0.0.1" : io::Url::of(http).host) +
                         port("grpc", "8502");
-    if (grpc_address_.find("://") == std::string::npos &&
-        grpc_address_.ends_with(port("grpc_tls", "")))
+    if (!grpc_address_.contains("://") && grpc_address_.ends_with(port("grpc_tls", "")))
         grpc_address_.insert(0, "https://");
 }
 

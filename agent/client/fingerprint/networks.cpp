@@ -27,7 +27,7 @@ List without_host(const List& list) {
 void add_address(NodeNetworkResource& network, const std::string& address, const std::string& alias,
                  const std::string& reserved_ports) {
     auto& one = *network.add_addresses();
-    one.set_family(address.find(':') == std::string::npos ? "ipv4" : "ipv6");
+    one.set_family(!address.contains(':') ? "ipv4" : "ipv6");
     one.set_alias(alias);
     one.set_address(address);
     one.set_reserved_ports(reserved_ports);

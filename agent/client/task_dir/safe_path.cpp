@@ -86,7 +86,7 @@ Result<SafePath> resolve_safe_path(const drivers::AllocDir& directory, const std
     std::vector<std::string> parts;
     for (const std::string& part : split<std::string>(from + "/" + std::string{path}, '/')) {
         if (part.empty() || part == ".") continue;
-        if (part.find('\0') != std::string::npos || os::is_reserved_name(part))
+        if (part.contains('\0') || os::is_reserved_name(part))
             return refuse("cannot be the name of a file");
         if (part != "..") {
             parts.push_back(part);

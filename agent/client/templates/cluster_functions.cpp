@@ -74,7 +74,7 @@ ServiceQuery service_query(const ClusterReader& reader, std::string text) {
 
 bool is_asked_for(const JsonValue& instance, const ServiceQuery& query) {
     const std::string status = "," + *instance.find("Status")->text() + ",";
-    if (!query.statuses.empty() && query.statuses.find(status) == std::string::npos) return false;
+    if (!query.statuses.empty() && !query.statuses.contains(status)) return false;
     const JsonValue::Array& tags = *instance.find("Tags")->array();
     return query.tag.empty() || std::ranges::count(tags, JsonValue{query.tag}) != 0;
 }

@@ -11,7 +11,7 @@
 namespace drover::agent {
 
 bool is_join_source(std::string_view text) {
-    return text.starts_with("exec=") || text.find("provider=") != std::string_view::npos;
+    return text.starts_with("exec=") || text.contains("provider=");
 }
 
 bool join_may_hold_secret(std::string_view text) {
@@ -29,8 +29,7 @@ Result<JoinSource> parse_join_source(const std::string& text) {
     }
     std::istringstream words{text};
     for (std::string key; std::getline(words >> std::ws, key, '=');) {
-        if (key.find(' ') != std::string::npos || words.peek() == ' ' ||
-            !(words >> std::quoted(source.aws[key])))
+        if (key.contains(' ') || words.peek() == ' ' || !(words >> std::quoted(source.aws[key])))
             return refuse(
                 "a provider takes KEY=VALUE pairs; put a value with spaces in double quotes");
     }

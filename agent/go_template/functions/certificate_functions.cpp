@@ -141,7 +141,7 @@ void add_alternative_names(X509* certificate, const JsonValue& addresses, const 
             const std::string& text = string_in(one);
             spend_steps(20);
             GENERAL_NAME* const name =
-                text.find('\0') != std::string::npos
+                text.contains('\0')
                     ? nullptr
                     : ::a2i_GENERAL_NAME(nullptr, nullptr, nullptr, type, text.c_str(), 0);
             if (name == nullptr) {

@@ -26,7 +26,7 @@ std::string pattern_in(const JsonValue& value) {
     // Rewrite (?<name>...) to (?P<name>...), the only form that Debian's RE2 accepts. Escapes and
     // character classes are skipped.
     static const RE2 named{R"(^((?:\\.|\[(?:\\.|[^\\\]])*\]|[^\\\[])*?\(\?)(<\w))"};
-    while (pattern.find("(?<") != std::string::npos && RE2::Replace(&pattern, named, "\\1P\\2"))
+    while (pattern.contains("(?<") && RE2::Replace(&pattern, named, "\\1P\\2"))
         spend_steps(pattern.size());
     return pattern;
 }
@@ -181,7 +181,7 @@ JsonValue regex_split(Given all) {
 JsonValue quoted_pattern(Given all) {
     std::string out;
     for (const char c : string_in(all[0])) {
-        if (std::string_view{"\\.+*?()|[]{}^$"}.find(c) != std::string_view::npos) out += '\\';
+        if (std::string_view{"\\.+*?()|[]{}^$"}.contains(c)) out += '\\';
         out += c;
     }
     spend_steps(out.size() / 16);

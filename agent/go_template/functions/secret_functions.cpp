@@ -42,7 +42,7 @@ std::string bcrypt_of(const std::string& password) {
 
 JsonValue htpasswd_line(Given all) {
     const std::string& user = string_in(all[0]);
-    if (user.find(':') != std::string::npos) refuse("the name of the user must hold no colon");
+    if (user.contains(':')) refuse("the name of the user must hold no colon");
     return user + ':' + bcrypt_of(string_in(all[1]));
 }
 

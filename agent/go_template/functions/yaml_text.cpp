@@ -119,7 +119,7 @@ bool can_be_plain(const std::string& text) {
     return text.find_first_of("#,[]{}&*!|>'\"%@` ") != 0 &&
            !(text.find_first_of("-?:") == 0 && is_alone) && !text.starts_with("---") &&
            !text.starts_with("...") && !text.ends_with(' ') && !text.ends_with(':') &&
-           text.find(": ") == std::string::npos && text.find(" #") == std::string::npos;
+           !text.contains(": ") && !text.contains(" #");
 }
 
 // Returns true if other YAML parsers would read the unquoted text as a date or time.
@@ -210,11 +210,10 @@ private:
         spend_steps(text.size() / 4);
         if (!is_utf8(text)) return put("!!binary " + base64_encoded(text));
         const std::u32string points = points_in(text);
-        const bool has_lines = text.find('\n') != std::string::npos;
-        const bool needs_double =
-            std::ranges::any_of(points, needs_escape) ||
-            (has_lines ? is_key || text.ends_with(' ') || text.find(" \n") != std::string::npos
-                       : plain_meaning(text) || looks_like_time(text));
+        const bool has_lines = text.contains('\n');
+        const bool needs_double = std::ranges::any_of(points, needs_escape) ||
+                                  (has_lines ? is_key || text.ends_with(' ') || text.contains(" \n")
+                                             : plain_meaning(text) || looks_like_time(text));
         if (has_lines && !needs_double) return write_block(text, margin);
         const std::string quote = needs_double ? "\"" : can_be_plain(text) ? "" : "'";
         const std::string inner = needs_double    ? yaml_escaped(points)
@@ -263,9 +262,8 @@ private:
 JsonValue parse_yaml(const std::string& text) {
     // Charge for each YAML syntax character, because the parser may allocate two tokens and a node
     // for each.
-    const auto marks = static_cast<std::size_t>(std::ranges::count_if(text, [](char c) {
-        return std::string_view{"[]{},:-?&*!'\""}.find(c) != std::string_view::npos;
-    }));
+    const auto marks = static_cast<std::size_t>(std::ranges::count_if(
+        text, [](char c) { return std::string_view{"[]{},:-?&*!'\""}.contains(c); }));
     spend_steps(20 + text.size() / 2 + marks * 60);
     try {
         Size made;

@@ -21,7 +21,7 @@ bool runs_command(std::int64_t pid, std::string_view command) {
 // The kernel lists the path even if a cleaner of temporary files has removed it.
 bool listens_at(std::int64_t pid, const std::string& socket) {
     const auto sockets = drivers::read_file(proc_of(pid) / "net/unix", std::size_t{64} << 20);
-    return sockets && sockets->find(" " + socket + "\n") != std::string::npos;
+    return sockets && sockets->contains(" " + socket + "\n");
 }
 
 drivers::AdoptedTask::Helper find_helper(const migration::NomadHelper& recorded,

@@ -46,9 +46,8 @@ SavedValuesFile::Variables variables_of_services(const schema::Task& block,
     std::string services;
     for (const schema::Service& service : block.services()) service.AppendToString(&services);
     SavedValuesFile::Variables used = task.environment;
-    std::erase_if(used, [&](const auto& one) {
-        return services.find("${" + one.first + "}") == std::string::npos;
-    });
+    std::erase_if(used,
+                  [&](const auto& one) { return !services.contains("${" + one.first + "}"); });
     return used;
 }
 

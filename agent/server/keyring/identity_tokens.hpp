@@ -14,9 +14,7 @@ namespace drover::agent::secrets {
 [[nodiscard]] schema::JsonValue public_key_set(const KeySet& keys);
 
 // Tells a JWT from an ACL token's secret, which is a UUID and has no dot.
-[[nodiscard]] inline bool looks_like_jwt(std::string_view token) {
-    return token.find('.') != std::string_view::npos;
-}
+[[nodiscard]] inline bool looks_like_jwt(std::string_view token) { return token.contains('.'); }
 // Verifies a JWT and sets `workload`, `introduction` or `node_id` in the result. Fails with
 // Errc::not_found if `keys` lacks the token's signing key.
 [[nodiscard]] Result<schema::Vouched> verify_identity(const KeySet& keys, std::string_view token,

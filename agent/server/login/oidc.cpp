@@ -177,7 +177,7 @@ Result<JsonValue> fetch_user_info(Providers& providers, const schema::AclAuthMet
     if (!endpoint) return tl::unexpected{endpoint.error()};
     auto text = providers.send_for_text(*endpoint, "Bearer " + access_token, {});
     if (!text) return tl::unexpected{text.error()};
-    if (text->find('{') != std::string::npos) return object_from(*endpoint, *text);
+    if (text->contains('{')) return object_from(*endpoint, *text);
     text->erase(text->find_last_not_of(" \t\r\n") + 1);
     auto claims = verify_user_info(providers, config, discovery, *text);
     if (claims) return claims;
@@ -232,7 +232,7 @@ Result<std::string> auth_url(Providers& providers, const schema::AclAuthMethod& 
                            jwt::to_base64url(sha256_of(pkce_verifier(request, state))));
         query.emplace_back("code_challenge_method", "S256");
     }
-    const bool has_query = endpoint->url.find('?') != std::string::npos;
+    const bool has_query = endpoint->url.contains('?');
     return endpoint->url + (has_query ? '&' : '?') + form_of(query);
 }
 

@@ -92,7 +92,7 @@ Result<FileInfo> describe(const UniqueFd& place, std::string name) {
 }  // namespace
 
 Result<AllocFile> AllocFile::find(const std::string& alloc_dir, const std::string& path) {
-    if (path.find('\0') != std::string::npos)
+    if (path.contains('\0'))
         return fail(Errc::invalid_argument, "the path must not contain a NUL character");
     const UniqueFd root{
         os::open_file(alloc_dir, os::only_path | os::only_directory | os::no_follow)};

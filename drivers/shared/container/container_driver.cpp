@@ -60,7 +60,7 @@ Result<void> check_devices(const ContainerSpec& order) {
 // an error in the job; any other failure may be transient and is retried.
 Errc classify_start_error(std::string_view message) {
     for (const std::string_view part : {"not found", "o such file", "ermission denied"}) {
-        if (message.find(part) != std::string_view::npos) return Errc::invalid_argument;
+        if (message.contains(part)) return Errc::invalid_argument;
     }
     return Errc::overloaded;
 }

@@ -27,7 +27,7 @@ ContainerProcess ContainerProcess::record(const ConfigValue& container, const st
     process.id = identify(pid).value_or(ProcessId{0, 0, boot_id()});
     const std::string id = text_in(container, {"Id"});
     const auto groups = read_file("/proc/" + std::to_string(process.id.pid) + "/cgroup", 65536);
-    process.is_verified = groups && !id.empty() && groups->find(id) != std::string::npos;
+    process.is_verified = groups && !id.empty() && groups->contains(id);
     std::ostringstream text;
     text << process.id.pid << ' ' << process.id.start_ticks << ' ' << process.is_verified << ' '
          << process.id.boot << '\n';

@@ -198,7 +198,7 @@ void ContainerWatch::read_output(bool follow, Step then, bool may_tail) {
         [self = shared_from_this(), stream, follow, then](const Result<HttpReply>& reply) {
             if (self->over_ || stream != self->streams_) return;
             // Some logging drivers do not support reading.
-            if (reply && reply->status >= 400 && reply->body.find("reading") != std::string::npos) {
+            if (reply && reply->status >= 400 && reply->body.contains("reading")) {
                 self->has_output_ = false;
             }
             self->end_output(follow, then);

@@ -100,7 +100,7 @@ void read_endpoint(ContainerBuilder& builder, const std::string& mode, bool has_
     if (!addresses.empty()) endpoint["IPAMConfig"] = std::move(addresses);
     const std::string hardware = reader.text("mac_address").value_or("");
     const bool is_named = !mode.empty() && mode != "host" && mode != "none" && mode != "bridge" &&
-                          mode != "default" && mode.find(':') == std::string::npos;
+                          mode != "default" && !mode.contains(':');
     if (!endpoint.empty() && !is_named) {
         reader.refuse(endpoint.contains("Aliases") ? "network_aliases" : "ipv4_address",
                       "needs a network_mode that names a network of the engine's");
@@ -113,14 +113,14 @@ void read_endpoint(ContainerBuilder& builder, const std::string& mode, bool has_
         endpoint["MacAddress"] = hardware;
     }
     // A Podman mode with options, such as "bridge:ip=...", is not a network name.
-    if (endpoint.empty() || mode.find(':') != std::string::npos) return;
+    if (endpoint.empty() || mode.contains(':')) return;
     const ConfigValue::Object networks{{mode.empty() ? "default" : mode, endpoint}};
     builder.config["NetworkingConfig"] = ConfigValue::Object{{"EndpointsConfig", networks}};
 }
 
 void check_mode(ContainerBuilder& builder, const std::string& mode) {
     // Joining a container's network exposes its traffic, so only tasks of the same allocation may.
-    const bool is_path = mode.find('/') != std::string::npos;
+    const bool is_path = mode.contains('/');
     const bool is_foreign =
         mode.starts_with("container:") && !mode.ends_with("-" + builder.spec.alloc_id);
     if (is_path || is_foreign) {

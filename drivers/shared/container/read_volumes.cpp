@@ -11,7 +11,7 @@ std::string option_list(const std::vector<std::string>& options) {
 
 void add_bind(ContainerBuilder& builder, std::string_view key, ContainerBind bind) {
     // The runtime parses a bind as "source:target:options".
-    if (bind.source.find(':') != std::string::npos || bind.target.find(':') != std::string::npos) {
+    if (bind.source.contains(':') || bind.target.contains(':')) {
         builder.reader.refuse(key, "must not name paths with a colon: " + bind.source);
     }
     if (!bind.target.starts_with('/')) {
@@ -38,7 +38,7 @@ void read_short_volumes(ContainerBuilder& builder) {
     if (!driver.empty()) builder.host["VolumeDriver"] = driver;
     ConfigValue::Object unnamed;
     for (const std::string& volume : builder.texts("volumes")) {
-        if (volume.find(':') == std::string::npos) {
+        if (!volume.contains(':')) {
             unnamed[volume] = ConfigValue::Object{};
             continue;
         }

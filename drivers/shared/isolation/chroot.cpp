@@ -78,7 +78,7 @@ Result<void> TaskRoot::gather_host_paths() {
         // Keep "/lib -> usr/lib" as a symlink, or relative symlinks inside it would dangle.
         const std::string text = link_text(shown.source);
         const bool at_top = std::filesystem::path{shown.target}.parent_path() == "/";
-        if (at_top && !text.empty() && text.find("..") == std::string::npos &&
+        if (at_top && !text.empty() && !text.contains("..") &&
             is_shown_through((std::filesystem::path{"/"} / text).string())) {
             parts_.push_back({{}, shown.target, text});
             continue;

@@ -52,7 +52,7 @@ private:
         const std::size_t end = std::min(text_.find_first_of(",\n"), text_.size());
         std::string field{text_.substr(0, end)};
         if (text_.substr(end).starts_with('\n') && field.ends_with('\r')) field.pop_back();
-        if (field.find('"') != std::string::npos) fail("has a quote inside an unquoted field");
+        if (field.contains('"')) fail("has a quote inside an unquoted field");
         text_.remove_prefix(end);
         return field;
     }

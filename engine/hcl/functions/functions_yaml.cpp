@@ -12,8 +12,7 @@ namespace {
 
 // Multi-line text is written as a block scalar if it would be read back unchanged.
 bool fits_a_block(const std::string& text) {
-    if (text.find('\n') == std::string::npos || text.find(" \n") != std::string::npos ||
-        text.ends_with(' ')) {
+    if (!text.contains('\n') || text.contains(" \n") || text.ends_with(' ')) {
         return false;
     }
     const std::u32string all = code_points_of(text);

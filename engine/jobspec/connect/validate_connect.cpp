@@ -73,10 +73,10 @@ void validate_sidecar(const schema::TaskGroup& group, const schema::DeclaredPort
         validate_upstream(one, listeners,
                           findings.at("upstreams " + quoted(one.destination_name())));
     for (const schema::ConsulExposePath& path : proxy.expose().paths())
-        findings.require(ports.find(path.listener_port()) != nullptr ||
-                             path.listener_port().find("${") != std::string::npos,
-                         "expose.path.listener_port is " + quoted(path.listener_port()) +
-                             "; name a port of the group's network");
+        findings.require(
+            ports.find(path.listener_port()) != nullptr || path.listener_port().contains("${"),
+            "expose.path.listener_port is " + quoted(path.listener_port()) +
+                "; name a port of the group's network");
     if (proxy.has_transparent_proxy())
         validate_redirection(group, ports, proxy.transparent_proxy(),
                              findings.at("transparent_proxy"));
@@ -164,7 +164,7 @@ void validate_block(const schema::TaskGroup& group, const schema::DeclaredPorts&
             (block.has_gateway() ? " or host" : ""));
     if (block.has_gateway()) return validate_gateway(service, findings.at("gateway"));
     findings.require(
-        service.name().find("${") != std::string::npos ||
+        service.name().contains("${") ||
             std::ranges::none_of(service.name(), [](char c) { return c >= 'A' && c <= 'Z'; }),
         "the mesh cannot route a name with capitals; write the service's name in lower case");
     validate_sidecar(group, ports, block.sidecar_service().proxy(), listeners,

@@ -57,7 +57,7 @@ Likeness compare(const Part& stored, const Part& written) {
     const std::string bytes = schema::canonical_bytes(stored),
                       wanted = schema::canonical_bytes(written);
     if (bytes == wanted) return Likeness::equal;
-    if (bytes.find("\r\n") == std::string::npos) return Likeness::different;
+    if (!bytes.contains("\r\n")) return Likeness::different;
     Part plain = stored;
     change_texts(plain, with_line_feeds);
     return schema::canonical_bytes(plain) == wanted ? Likeness::but_for_line_ends

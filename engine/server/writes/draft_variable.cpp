@@ -19,7 +19,7 @@ constexpr Duration lock_time_max = std::chrono::hours{24};
 
 bool is_path_character(char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-           std::string_view{"-_~/"}.find(c) != std::string_view::npos;
+           std::string_view{"-_~/"}.contains(c);
 }
 
 bool is_below(std::string_view path, std::string_view folder) {

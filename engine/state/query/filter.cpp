@@ -282,8 +282,7 @@ private:
 
     bool contains(const JsonValue& value, const std::string& text) {
         if (const std::string* own = value.text()) {
-            return budget_.spend_on_search(own->size(), text.size()) &&
-                   own->find(text) != std::string::npos;
+            return budget_.spend_on_search(own->size(), text.size()) && own->contains(text);
         }
         if (const auto* items = value.array()) {
             return std::ranges::any_of(*items,

@@ -66,7 +66,7 @@ bool is_under_way(const StateView& view, const schema::Deployment& deployment) {
 }
 
 bool has_reverted_job(const schema::Deployment& deployment) {
-    return deployment.status_description().find(rollback_mark) != std::string::npos;
+    return deployment.status_description().contains(rollback_mark);
 }
 
 // A failed deployment leaves the allocations as they are that have made it fail.

@@ -22,7 +22,7 @@ bool counts_for(std::string_view limited_pool, std::string_view job_pool) {
 std::int64_t devices_named(const Consumption& sum, const std::string& name) {
     std::int64_t count = 0;
     for (const auto& [full_name, held] : sum.devices) {
-        const std::size_t from = name.find('/') == std::string::npos ? full_name.find('/') + 1 : 0;
+        const std::size_t from = !name.contains('/') ? full_name.find('/') + 1 : 0;
         if ((full_name.substr(from) + "/").starts_with(name + "/")) count += held;
     }
     return count;

@@ -152,7 +152,7 @@ std::string with_variable_names(std::string text) {
 std::optional<Remedy> variable_remedy(const std::string& message) {
     constexpr std::string_view call = "Missing: nomad.var.block(";
     const std::size_t space = message.find('@'), region = message.find('.', space);
-    const bool has_failed = message.find("): ") != std::string::npos;
+    const bool has_failed = message.contains("): ");
     if (!message.starts_with(call) || region == std::string::npos || has_failed)
         return std::nullopt;
     return remedies::put_variable(message.substr(space + 1, region - space - 1),

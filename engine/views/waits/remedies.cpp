@@ -103,8 +103,7 @@ bool revert_needs_room(const state::StateView& view, const schema::Job& job,
 std::string shell_word(std::string_view text) {
     const auto is_plain = [](char one) {
         return (one >= 'a' && one <= 'z') || (one >= 'A' && one <= 'Z') ||
-               (one >= '0' && one <= '9') ||
-               std::string_view{"-_./:=@%+,"}.find(one) != std::string_view::npos;
+               (one >= '0' && one <= '9') || std::string_view{"-_./:=@%+,"}.contains(one);
     };
     if (!text.empty() && std::ranges::all_of(text, is_plain)) return std::string{text};
     std::string word = "'";

@@ -128,7 +128,7 @@ int descriptor_of(Handle handle, int flags) {
 
 std::optional<std::wstring> native_path(int directory, const std::string& name) {
     std::string path = name;
-    bool is_valid = name.find('\0') == std::string::npos;
+    bool is_valid = !name.contains('\0');
     if (directory != working_directory) {
         for (const auto part : std::views::split(name, '/'))
             is_valid = is_valid && !is_reserved_name({part.begin(), part.end()});

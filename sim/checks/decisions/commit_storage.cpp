@@ -54,7 +54,7 @@ void check_key_removal(const Commit& commit, const schema::RootKeyChange& change
         is_in_use |= !row->client_terminal() && row->body.create_index() <= key->modify_index() &&
                      std::ranges::any_of(group.tasks(), holds_one);
     }
-    const bool is_kept_for_it = commit.refusal.find("signed an identity") != std::string_view::npos;
+    const bool is_kept_for_it = commit.refusal.contains("signed an identity");
     commit.require("records", is_in_use ? !commit.refusal.empty() : !is_kept_for_it, "a root key",
                    "is kept or removed against the identities that it has signed");
 }
@@ -100,8 +100,7 @@ void check_storage_changes(const Commit& commit) {
     commit.for_each_change<state::HostVolumes>([&](const auto& was, const auto& now) {
         if (now) check_host_volume(commit, was.get(), *now);
     });
-    if (commit.entry.has_change_csi() &&
-        commit.refusal.find("requests are waiting") != std::string_view::npos) {
+    if (commit.entry.has_change_csi() && commit.refusal.contains("requests are waiting")) {
         commit.require(
             "volumes",
             commit.before.tables().of<state::CsiOperations>().size() >= waiting_requests_max,

@@ -164,8 +164,8 @@ void WaitChecker::agent_stepped(World& world, const NodeProcess& node,
         for (const auto& report : sent->request->update_allocations().allocations()) {
             if (report.task_states().empty() || report.task_states(0).events().empty()) continue;
             const schema::TaskEvent& last = *report.task_states(0).events().rbegin();
-            const bool awaits_name = last.message().find("holds the name") != std::string::npos ||
-                                     last.message().find("to end on node") != std::string::npos;
+            const bool awaits_name = last.message().contains("holds the name") ||
+                                     last.message().contains("to end on node");
             const auto holder =
                 std::ranges::find(last.details(), "holder", &schema::StringPair::key);
             if (awaits_name && holder != last.details().end())

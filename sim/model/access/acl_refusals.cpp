@@ -52,7 +52,7 @@ Refusals of_exchange(const Store& store, const std::string& secret, WallTime now
 
 Refusals of_policy(const schema::AclPolicy& policy) {
     // Tenants spell every wrong block, key and capability in this way.
-    if (policy.rules().find("unknown") != std::string::npos) return {"a rule has an unknown word"};
+    if (policy.rules().contains("unknown")) return {"a rule has an unknown word"};
     return naming_refusals(policy, "-");
 }
 

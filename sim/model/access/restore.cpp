@@ -65,7 +65,7 @@ void keep_key_of_volume(const Restore& restore, Row row, std::vector<Row>& rows)
     const auto key = std::make_shared<schema::RootKey>();
     key->CopyFrom(*row.body);
     const auto needs_key = [&](const Row& volume) {
-        return volume.body->SerializeAsString().find(key->id()) != std::string::npos;
+        return volume.body->SerializeAsString().contains(key->id());
     };
     if (restore.saved.find("root_keys", row.id, row.space) != nullptr ||
         std::ranges::none_of(restore.after.rows("csi_volumes"), needs_key))

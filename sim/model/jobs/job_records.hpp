@@ -49,7 +49,7 @@ struct JobRecords {
 };
 
 [[nodiscard]] inline bool names_lack_of_room(const schema::Deployment& deployment) {
-    return deployment.status_description().find("goes on when there is room") != std::string::npos;
+    return deployment.status_description().contains("goes on when there is room");
 }
 
 [[nodiscard]] inline bool awaits_promotion(const schema::DeploymentState& group) {

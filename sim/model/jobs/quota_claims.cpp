@@ -31,8 +31,7 @@ bool is_failure_replaced(const JobRecords& records, const Instance& one) {
     const auto& all = records.deployments;
     const auto own = std::ranges::find(all, one->deployment_id(), &schema::Deployment::id);
     const bool is_stored = own != all.end();
-    const bool has_reverted =
-        is_stored && (*own)->status_description().find("- rolling back") != std::string::npos;
+    const bool has_reverted = is_stored && (*own)->status_description().contains("- rolling back");
     const bool is_blamed = !one->deployment_id().empty() && !one.is_healthy() && !has_reverted &&
                            (!is_stored || (*own)->status() == "failed");
     if (has_attempt_left(one, failed_at(one))) return !is_blamed;

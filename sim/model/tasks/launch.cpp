@@ -11,7 +11,7 @@ using Values = std::map<std::string, std::string>;
 
 // Returns nullopt if the text has an escape, or names something that the model does not know.
 std::optional<std::string> interpolated(std::string text, const Values& known) {
-    if (text.find("$${") != std::string::npos) return std::nullopt;
+    if (text.contains("$${")) return std::nullopt;
     for (auto open = text.find("${"); open != std::string::npos; open = text.find("${", open)) {
         const auto close = text.find('}', open);
         const auto value = known.find(text.substr(open + 2, close - open - 2));
@@ -69,7 +69,7 @@ void add_resources(Values& values, const schema::AllocatedResources& granted, co
     }
     for (const auto& port : granted.shared().ports()) {
         const std::string& ip = port.host_ip();
-        const bool is_v6 = ip.find(':') != std::string::npos;
+        const bool is_v6 = ip.contains(':');
         values["NOMAD_PORT_" + port.label()] =
             std::to_string(port.to() > 0 ? port.to() : port.value());
         values["NOMAD_ALLOC_PORT_" + port.label()] = values["NOMAD_PORT_" + port.label()];
@@ -140,7 +140,7 @@ bool is_same_task(const schema::Task& written, const schema::Task& sent, const V
         return task.SerializeAsString();
     };
     const std::string rest = rest_of(written);
-    return rest.find("${") != std::string::npos || rest == rest_of(sent);
+    return rest.contains("${") || rest == rest_of(sent);
 }
 
 }  // namespace

@@ -14,7 +14,7 @@ void for_each_service(const schema::TaskGroup& group, const auto& visit) {
     }
 }
 
-bool is_interpolated(const std::string& text) { return text.find("${") != std::string::npos; }
+bool is_interpolated(const std::string& text) { return text.contains("${"); }
 
 bool may_become(const std::string& written, const std::string& actual) {
     return written == actual || is_interpolated(written);

@@ -166,9 +166,7 @@ void follow_claims(Allocation& allocation, const schema::CsiWork& work, Instant 
 void follow_host_volumes(Allocation& allocation, const schema::AllocationList& list, Instant now) {
     if (allocation.any_task(&Task::has_process)) return;
     for (const auto& binding : allocation.row->allocated_resources().shared().volumes()) {
-        if (binding.has_csi() ||
-            list.unchanged_volumes().find(binding.volume_id()) != std::string::npos)
-            continue;
+        if (binding.has_csi() || list.unchanged_volumes().contains(binding.volume_id())) continue;
         const auto volume =
             std::ranges::find(list.host_volumes(), binding.volume_id(), &schema::HostVolume::id);
         if (volume == list.host_volumes().end() ||

@@ -223,7 +223,7 @@ void RegionOperator::judge(const RegionStep& step, const std::string& error) con
     if (step.expected_error || step.within) world.judge("region-step");
     if (const auto& expected = step.expected_error) {
         if (expected->empty() && !error.empty()) world.fail("region-step", outcome);
-        if (error.find(*expected) == std::string::npos)
+        if (!error.contains(*expected))
             world.fail("region-step", outcome + "; its error should contain: " + *expected);
     }
     const Duration taken = world.now() - Instant{step.at};

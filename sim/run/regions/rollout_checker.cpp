@@ -44,8 +44,7 @@ bool is_explained(const Wan& wan, const schema::Job& job, const schema::Deployme
         if (deployment.status() == "pending" && (!is_earlier || status == "failed")) continue;
         ++unfinished;
         needs_operator |= status != "pending";
-        names_cause |=
-            deployment.status_description().find(drover::quoted(other.name())) != std::string::npos;
+        names_cause |= deployment.status_description().contains(drover::quoted(other.name()));
     }
     const bool has_turn = deployment.status() == "pending" &&
                           unfinished < job.multiregion().strategy().max_parallel();

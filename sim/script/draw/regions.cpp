@@ -110,8 +110,7 @@ std::string draw_federation(Drawer draw) {
         std::ranges::reverse(names);
     }
     // A multiregion job needs all of its regions at once, so few rollouts survive random faults.
-    if (draw.percent(60))
-        return text + draw_rollout_steps(draw, text.find("auto_revert") != std::string::npos);
+    if (draw.percent(60)) return text + draw_rollout_steps(draw, text.contains("auto_revert"));
     return text + "  swarm: true" + std::string{regional_faults};
 }
 

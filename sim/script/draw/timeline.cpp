@@ -91,9 +91,7 @@ public:
     // rests. Their operator stops the parent at the end of the round, and the children go on.
     void stop_runaway_jobs() {
         for (const DrawnJob& job : jobs_) {
-            const auto has = [&](std::string_view text) {
-                return job.yaml.find(text) != std::string::npos;
-            };
+            const auto has = [&](std::string_view text) { return job.yaml.contains(text); };
             if (!job.traits.contains("failing") || !has("prohibit_overlap = false") ||
                 !has("unlimited = true"))
                 continue;

@@ -10,7 +10,7 @@ namespace {
 
 // As in Nomad, some refusals have the status 500, which otherwise asks for a retry.
 bool is_decision(const io::HttpResponse& response) {
-    if (response.status == 500) return response.body.find("leader") == std::string::npos;
+    if (response.status == 500) return !response.body.contains("leader");
     return response.status != 0 && response.status != 429 && response.status <= 501;
 }
 

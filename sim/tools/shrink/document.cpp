@@ -21,8 +21,7 @@ Document document_of(const YAML::Node& node, const std::string& key) {
 }
 
 bool has_lines(const Document& document) {
-    return document.value.find('\n') != std::string::npos ||
-           std::ranges::any_of(document.children, has_lines);
+    return document.value.contains('\n') || std::ranges::any_of(document.children, has_lines);
 }
 
 // Each step, job or phase takes one line, as in a file that a person writes.

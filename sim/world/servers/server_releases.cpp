@@ -56,8 +56,7 @@ std::optional<ServerProcess::Engine> ServerProcess::released_engine(World& world
     auto engine =
         ReleasedServer::create(**table, config, found, world.now(number_), prng_.next(), repair);
     if (!engine) {
-        const bool of_protocol =
-            engine.error().message.find(raft_version_path) != std::string::npos;
+        const bool of_protocol = engine.error().message.contains(raft_version_path);
         if (!of_protocol) {
             refuse_start(world, engine.error());
         } else {

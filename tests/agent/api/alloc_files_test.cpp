@@ -107,7 +107,7 @@ TEST_F(AllocFilesOverHttp, errors_name_the_problem) {
     for (const Row& row : rows) {
         const auto response = ask(row.action, row.parameters);
         EXPECT_EQ(response.status, row.status) << row.action << row.parameters << response.body;
-        EXPECT_NE(response.body.find(row.told), std::string::npos) << response.body;
+        EXPECT_TRUE(response.body.contains(row.told)) << response.body;
     }
     EXPECT_EQ(agent_->send("GET", "/v1/client/fs/ls/0191e9b4-3df9-7000-8000-000000000000").status,
               404U);

@@ -28,16 +28,16 @@ TEST(EventStreamOverHttp, a_reader_gets_past_events_and_then_new_ones) {
                              agent.send("PUT", "/v1/jobs", job_without_tasks_to_run("other"));
                              agent.send("PUT", "/v1/jobs", job_without_tasks_to_run("second"));
                          }
-                         return text.find(R"("Key":"second")") == std::string::npos;
+                         return !text.contains(R"("Key":"second")");
                      });
     ASSERT_TRUE(text.starts_with("{}\n")) << (answer ? answer->body : answer.error().message);
-    EXPECT_EQ(text.find("other"), std::string::npos);
+    EXPECT_FALSE(text.contains("other"));
     const auto line = schema::parse_json(text.substr(3, text.find('\n', 3) - 3));
     ASSERT_TRUE(line);
     const JsonValue& event = line->find("Events")->array()->at(0);
     EXPECT_EQ(text_at(event, "Type"), "JobRegistered");
     EXPECT_EQ(text_at(*event.find("Payload")->find("Job"), "ID"), "first");
-    EXPECT_NE(text.find(R"("Key":"second")"), std::string::npos);
+    EXPECT_TRUE(text.contains(R"("Key":"second")"));
 
     EXPECT_EQ(agent.send("GET", "/v1/event/stream?topic=a:b:c").status, 400U);
     EXPECT_EQ(agent.send("GET", "/v1/event/stream?index=soon").status, 400U);

@@ -102,8 +102,8 @@ TEST(WholeAllocation, its_resources_hold_the_networks_of_tasks_and_group) {
     given.mutable_shared()->add_networks()->add_dynamic_ports()->set_label("of_group");
     const schema::JsonValue whole = whole_allocation(allocation, nullptr);
     const std::string networks = schema::print_json(*whole.find("Resources")->find("Networks"));
-    EXPECT_NE(networks.find("of_task"), std::string::npos);
-    EXPECT_NE(networks.find("of_group"), std::string::npos);
+    EXPECT_TRUE(networks.contains("of_task"));
+    EXPECT_TRUE(networks.contains("of_group"));
 }
 
 }  // namespace

@@ -33,7 +33,7 @@ public:
 
     bool hears(const std::string& words) {
         char bytes[4096];
-        while (heard_.find(words) == std::string::npos) {
+        while (!heard_.contains(words)) {
             const ssize_t size = ::recv(socket_, bytes, sizeof bytes, 0);
             if (size <= 0) return false;
             heard_.append(bytes, static_cast<std::size_t>(size));

@@ -92,7 +92,7 @@ TEST_F(LongList, a_cached_job_follows_every_change) {
         agent_.send("PUT", "/v1/job/a/stable", R"({"JobID":"a","JobVersion":0,"Stable":true})")
             .status,
         200U);
-    EXPECT_NE(text().find(R"("Stable": true)"), std::string::npos);
+    EXPECT_TRUE(text().contains(R"("Stable": true)"));
     ASSERT_EQ(agent_.send("DELETE", "/v1/job/a?purge=true").status, 200U);
     EXPECT_EQ(text(), "job not found");
 }

@@ -47,7 +47,7 @@ TEST(ValidateOverHttp, an_empty_job_returns_200_with_validation_errors) {
     const auto json = schema::parse_json(response.body);
     ASSERT_TRUE(json);
     ASSERT_NE(json->find("ValidationErrors")->array(), nullptr);
-    EXPECT_NE(response.body.find("id is missing"), std::string::npos);
+    EXPECT_TRUE(response.body.contains("id is missing"));
     EXPECT_EQ(agent.send("PUT", "/v1/validate/job", "{}").status, 400U);
 }
 
@@ -58,7 +58,7 @@ TEST(ValidateOverHttp, an_unknown_time_zone_is_invalid) {
 "TaskGroups":[{"Name":"g","Tasks":[{"Name":"t","Driver":"mock_driver"}]}]}})";
     const auto checked = agent.send("PUT", "/v1/validate/job", job);
     EXPECT_EQ(checked.status, 200U);
-    EXPECT_NE(checked.body.find("America/Nowhere"), std::string::npos) << checked.body;
+    EXPECT_TRUE(checked.body.contains("America/Nowhere")) << checked.body;
     EXPECT_NE(agent.send("PUT", "/v1/jobs", job).status, 200U);
 }
 

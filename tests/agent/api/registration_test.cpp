@@ -21,7 +21,7 @@ protected:
 TEST_F(Registration, is_for_the_region_that_the_job_names) {
     const auto elsewhere = put(R"("Region":"eu",)");
     EXPECT_NE(elsewhere.status, 200U);
-    EXPECT_NE(elsewhere.body.find("No path to region \"eu\""), std::string::npos) << elsewhere.body;
+    EXPECT_TRUE(elsewhere.body.contains("No path to region \"eu\"")) << elsewhere.body;
     EXPECT_NE(put("", "/v1/jobs?region=eu").status, 200U);
     EXPECT_EQ(put(R"("Region":"global",)").status, 200U);
     EXPECT_EQ(put(R"("Region":"eu",)", "/v1/jobs?region=global").status, 200U);
@@ -29,13 +29,13 @@ TEST_F(Registration, is_for_the_region_that_the_job_names) {
 }
 
 TEST_F(Registration, warns_that_memory_max_needs_oversubscription) {
-    EXPECT_NE(put("").body.find("memory_max has no effect"), std::string::npos);
+    EXPECT_TRUE(put("").body.contains("memory_max has no effect"));
     ASSERT_EQ(agent_
                   .send("PUT", "/v1/operator/scheduler/configuration",
                         R"({"MemoryOversubscriptionEnabled":true})")
                   .status,
               200U);
-    EXPECT_EQ(put("").body.find("memory_max has no effect"), std::string::npos);
+    EXPECT_FALSE(put("").body.contains("memory_max has no effect"));
 }
 
 }  // namespace

@@ -75,8 +75,7 @@ TEST_F(TaskRequests, a_paused_task_stays_pending_until_it_is_resumed) {
     EXPECT_EQ(schedule_state_of("web"), "");
     const auto unnamed = agent_.send("GET", path);
     EXPECT_EQ(unnamed.status, 400U);
-    EXPECT_NE(unnamed.body.find("task must be set to one of the tasks: log, web"),
-              std::string::npos)
+    EXPECT_TRUE(unnamed.body.contains("task must be set to one of the tasks: log, web"))
         << unnamed.body;
 }
 
@@ -86,7 +85,7 @@ TEST_F(TaskRequests, a_task_that_is_resumed_while_it_stops_runs_again) {
     EXPECT_TRUE(agent_.await("/v1/allocation/" + id_, [](const JsonValue& allocation) {
         const JsonValue& state = *allocation.find("TaskStates")->find("web");
         return text_at(state, "State") == "running" &&
-               schema::print_json(state).find("Terminated") != std::string::npos;
+               schema::print_json(state).contains("Terminated");
     }));
 }
 
@@ -114,7 +113,7 @@ TEST_F(TaskRequests, errors_name_the_problem) {
     for (const Row& row : rows) {
         const auto response = ask(row.what, row.body);
         EXPECT_EQ(response.status, row.status) << row.what << row.body << response.body;
-        EXPECT_NE(response.body.find(row.told), std::string::npos) << response.body;
+        EXPECT_TRUE(response.body.contains(row.told)) << response.body;
     }
     EXPECT_EQ(agent_.send("GET", "/v1/client/allocation/" + id_ + "/signal").status, 405U);
     const std::string unknown = "/v1/client/allocation/0191e9b4-3df9-7000-8000-000000000000/";

@@ -191,7 +191,7 @@ TEST_F(RunningJob, is_restarted_in_batches_replaced_stopped_and_started) {
     EXPECT_EQ(ask({"job", "restart", "-yes", "-batch-size=0", "web"}).code, 1);
     const Outcome in_place = ask({"job", "restart", "-yes", "-batch-size=50%", "-task=a", "web"});
     EXPECT_EQ(in_place.code, 0) << in_place.error;
-    EXPECT_NE(in_place.out.find("Restarting 2nd batch of 1 allocations\n"), std::string::npos);
+    EXPECT_TRUE(in_place.out.contains("Restarting 2nd batch of 1 allocations\n"));
     EXPECT_EQ(in_place.out.find_first_of("\r\033"), std::string::npos) << "a pipe gets plain text";
     ASSERT_TRUE(await_running(3, 1));
     const Outcome replaced =
@@ -215,10 +215,9 @@ TEST_F(RunningJob, shows_in_events_and_in_a_debug_bundle_without_its_environment
     ASSERT_EQ(debug.code, 0) << debug.error;
     const std::string bundle = std::filesystem::directory_iterator{output}->path().string();
     const std::string events = read_text(bundle + "/cluster/eventstream.json").value_or("");
-    EXPECT_NE(events.find("\"PLAIN\""), std::string::npos) << events;
-    EXPECT_EQ(events.find("hush-hush"), std::string::npos);
-    EXPECT_NE(read_text(bundle + "/interval/0000/jobs.json").value_or("").find("\"web\""),
-              std::string::npos);
+    EXPECT_TRUE(events.contains("\"PLAIN\"")) << events;
+    EXPECT_FALSE(events.contains("hush-hush"));
+    EXPECT_TRUE(read_text(bundle + "/interval/0000/jobs.json").value_or("").contains("\"web\""));
 }
 
 TEST(CommandLine, the_autopilot_keeps_the_settings_that_are_not_named) {
@@ -253,10 +252,9 @@ TEST(FirstSteps, a_dev_agent_says_only_what_does_not_work_here) {
     EXPECT_EQ(missing_here(node, true), std::vector{no_java});
     EXPECT_EQ(missing_here(node, false).size(), 2);
     const std::string welcome = dev_welcome("127.0.0.1:4646", {});
-    EXPECT_EQ(welcome.find("NOMAD_ADDR"), std::string::npos) << "it is the usual address";
-    EXPECT_EQ(welcome.find("does not work"), std::string::npos) << "everything does";
-    EXPECT_NE(dev_welcome("127.0.0.1:25000", {}).find("NOMAD_ADDR=http://127.0.0.1:25000\n"),
-              std::string::npos);
+    EXPECT_FALSE(welcome.contains("NOMAD_ADDR")) << "it is the usual address";
+    EXPECT_FALSE(welcome.contains("does not work")) << "everything does";
+    EXPECT_TRUE(dev_welcome("127.0.0.1:25000", {}).contains("NOMAD_ADDR=http://127.0.0.1:25000\n"));
 }
 
 TEST(FirstSteps, the_example_is_a_valid_job_and_overwrites_no_file) {
@@ -266,7 +264,7 @@ TEST(FirstSteps, the_example_is_a_valid_job_and_overwrites_no_file) {
         ASSERT_EQ(type({"job", "init", how, file}).code, 0);
         const Outcome again = type({"job", "init", file});
         EXPECT_EQ(again.code, 1);
-        EXPECT_NE(again.error.find(file), std::string::npos) << again.error;
+        EXPECT_TRUE(again.error.contains(file)) << again.error;
         const auto job = read_job_file(file, *Flags::parse({}, {}));
         ASSERT_TRUE(job) << job.error().message;
         EXPECT_EQ(job->job.id(), "example");
@@ -297,8 +295,8 @@ TEST(CommandLine, a_jobs_name_leads_to_its_output_and_is_completed) {
         return text_at(all.array()->front(), "ClientStatus") == "complete";
     }));
     EXPECT_EQ(type({"alloc", "logs", address, "-job", "example"}).out, "hello");
-    EXPECT_NE(type({"alloc", "logs", address, "example"}).error.find("alloc logs -job example"),
-              std::string::npos);
+    EXPECT_TRUE(
+        type({"alloc", "logs", address, "example"}).error.contains("alloc logs -job example"));
 
     // `complete` takes the prefix of the current word, followed by the preceding words.
     EXPECT_EQ(type({"complete", "exa", "job", "status", address}).out, "example\n");
@@ -313,8 +311,7 @@ TEST(CommandLine, a_missing_agent_is_not_taken_for_a_missing_job) {
     for (const std::string command : {"status", "stop", "inspect", "allocs"}) {
         const Outcome outcome = type({"job", command, address, "example"});
         EXPECT_EQ(outcome.code, 1);
-        EXPECT_NE(outcome.error.find("is an agent running there"), std::string::npos)
-            << outcome.error;
+        EXPECT_TRUE(outcome.error.contains("is an agent running there")) << outcome.error;
     }
 }
 

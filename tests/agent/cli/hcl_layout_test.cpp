@@ -42,7 +42,7 @@ std::string meaning_of(const std::string& source) {
     std::string json = value ? hcl::to_json(*value) : "no value";
     // A runtime interpolation keeps its source text, including whitespace, so it cannot be
     // compared.
-    if (json.find("${") != std::string::npos) return "a name for the node";
+    if (json.contains("${")) return "a name for the node";
     return json;
 }
 

@@ -52,7 +52,7 @@ job "a" {
     const std::string absent = meta_of(write("absent.hcl", R"(job "a" {
   meta { x = file("nowhere.txt") }
 })"));
-    EXPECT_NE(absent.find("nowhere.txt"), std::string::npos) << absent;
+    EXPECT_TRUE(absent.contains("nowhere.txt")) << absent;
 }
 
 TEST_F(JobFile, json_is_known_by_what_it_holds) {
@@ -61,10 +61,8 @@ TEST_F(JobFile, json_is_known_by_what_it_holds) {
         EXPECT_EQ(meta_of(write("job", text)), "1");
         EXPECT_EQ(meta_of(write("job", text), {"-json"}), "1");
     }
-    EXPECT_NE(meta_of(write("job", json), {"-var", "x=1"}).find("leave -var out"),
-              std::string::npos);
-    EXPECT_NE(meta_of(write("job.hcl", "job \"a\" {}"), {"-json"}).find("leave -json out"),
-              std::string::npos);
+    EXPECT_TRUE(meta_of(write("job", json), {"-var", "x=1"}).contains("leave -var out"));
+    EXPECT_TRUE(meta_of(write("job.hcl", "job \"a\" {}"), {"-json"}).contains("leave -json out"));
 }
 
 TEST_F(JobFile, what_is_too_large_is_told_with_the_limit) {
@@ -72,7 +70,7 @@ TEST_F(JobFile, what_is_too_large_is_told_with_the_limit) {
     text.resize(std::size_t{10} << 20, 'x');
     EXPECT_EQ(meta_of(write("large.hcl", text)), "1");
     text.resize(jobspec::text_size_max + 1, 'x');
-    EXPECT_NE(meta_of(write("large.hcl", text)).find("larger than 32 MiB"), std::string::npos);
+    EXPECT_TRUE(meta_of(write("large.hcl", text)).contains("larger than 32 MiB"));
 }
 
 }  // namespace

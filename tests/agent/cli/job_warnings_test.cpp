@@ -20,7 +20,7 @@ TEST(JobWarnings, a_member_that_nobody_knows_is_named_by_every_command) {
     const std::string address = "-address=http://" + agent.address();
     for (const std::string command : {"validate", "plan", "run"}) {
         const std::string shown = type({"job", command, address, file}).out;
-        EXPECT_NE(shown.find("Colour"), std::string::npos) << command << ": " << shown;
+        EXPECT_TRUE(shown.contains("Colour")) << command << ": " << shown;
     }
 }
 

@@ -79,7 +79,7 @@ TEST(Addressing, warns_once_of_the_other_addresses_without_a_default_route) {
     const Addressing addresses = found(server(), machine(false));
     EXPECT_EQ(addresses.rpc.advertised, "10.0.0.7:4647");
     ASSERT_EQ(addresses.warnings.size(), 1U);
-    EXPECT_NE(addresses.warnings[0].find("it also has 10.1.0.7, fd00::7"), std::string::npos)
+    EXPECT_TRUE(addresses.warnings[0].contains("it also has 10.1.0.7, fd00::7"))
         << addresses.warnings[0];
 }
 
@@ -87,7 +87,7 @@ TEST(Addressing, warns_where_only_this_machine_can_reach_a_server) {
     Config config = server();
     config.bind_addr = "127.0.0.1";
     ASSERT_EQ(found(config).warnings.size(), 1U);
-    EXPECT_NE(found(config).warnings[0].find("127.0.0.1:4647"), std::string::npos);
+    EXPECT_TRUE(found(config).warnings[0].contains("127.0.0.1:4647"));
     config.dev_mode = true;
     EXPECT_TRUE(found(config).warnings.empty());
 }

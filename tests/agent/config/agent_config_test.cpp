@@ -35,8 +35,7 @@ TEST(AgentConfig, the_format_is_detected_from_the_content) {
         }
     }
     EXPECT_EQ(region_in("agent.json", json), "north");
-    EXPECT_NE(region_in("agent.hcl", utf16(hcl) + "x").find("save the file as UTF-8"),
-              std::string::npos);
+    EXPECT_TRUE(region_in("agent.hcl", utf16(hcl) + "x").contains("save the file as UTF-8"));
 }
 
 TEST(AgentConfig, ignored_keys_warn_and_invalid_values_fail) {
@@ -46,7 +45,7 @@ TEST(AgentConfig, ignored_keys_warn_and_invalid_values_fail) {
         if (!merged) return merged.error().message;
         return config.warnings.empty() ? std::string{} : config.warnings.front();
     };
-    EXPECT_NE(read("eventlog = \"/p\"").find("key eventlog is accepted but"), std::string::npos);
+    EXPECT_TRUE(read("eventlog = \"/p\"").contains("key eventlog is accepted but"));
     const std::string raw_exec = R"(client { options = { "driver.raw_exec.enable" = )";
     EXPECT_EQ(read(raw_exec + "\"1\" } }"), "");
     EXPECT_NE(read(raw_exec + "\"yes\" } }").find("driver.raw_exec.enable\" must be true or false"),

@@ -21,8 +21,8 @@ TEST(ClientConfig, dev_mode_keeps_its_node_and_its_server) {
     EXPECT_TRUE(config.client.enabled);
     EXPECT_TRUE(config.server.enabled);
     ASSERT_EQ(config.warnings.size(), 2U);
-    EXPECT_NE(config.warnings[0].find("server.enabled = false"), std::string::npos);
-    EXPECT_NE(config.warnings[1].find("client.enabled = false"), std::string::npos);
+    EXPECT_TRUE(config.warnings[0].contains("server.enabled = false"));
+    EXPECT_TRUE(config.warnings[1].contains("client.enabled = false"));
     EXPECT_FALSE(read("client {\n  enabled = false\n}").client.enabled);
 }
 
@@ -61,7 +61,7 @@ TEST(ClientConfig, an_invalid_id_list_is_rejected) {
     config.client.drivers["raw_exec"]["denied_host_gids"] = "0-x";
     const auto checked = check(config);
     ASSERT_FALSE(checked);
-    EXPECT_NE(checked.error().message.find("denied_host_gids \"0-x\""), std::string::npos);
+    EXPECT_TRUE(checked.error().message.contains("denied_host_gids \"0-x\""));
 }
 
 TEST(ClientConfig, networks_are_read_and_checked) {
@@ -161,7 +161,7 @@ TEST(ClientConfig, the_denylist_of_variables_replaces_the_default) {
     })");
     EXPECT_EQ(config.client.environment_denylist(), (std::vector<std::string>{"A_*", "B"}));
     ASSERT_EQ(config.warnings.size(), 1U);
-    EXPECT_NE(config.warnings[0].find("client.options.\"docker.x\""), std::string::npos);
+    EXPECT_TRUE(config.warnings[0].contains("client.options.\"docker.x\""));
 }
 
 }  // namespace

@@ -63,7 +63,7 @@ TEST(JoiningConfig, reads_the_autopilot_block) {
     EXPECT_EQ(autopilot.min_quorum, 3U);
     EXPECT_EQ(autopilot.server_stabilization_time, seconds{20});
     ASSERT_EQ(config.warnings.size(), 1U);
-    EXPECT_NE(config.warnings[0].find("autopilot.enable_custom_upgrades"), std::string::npos);
+    EXPECT_TRUE(config.warnings[0].contains("autopilot.enable_custom_upgrades"));
 }
 
 TEST(JoiningConfig, needs_a_server_for_a_node_agent) {

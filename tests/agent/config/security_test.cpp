@@ -71,7 +71,7 @@ TEST(SecuritySettings, warns_if_an_agent_without_acls_is_reachable) {
     EXPECT_EQ(acl_disabled_warning({"127.0.0.1:4646", "[::1]:4646", "unix:///run/drover.sock"}),
               "");
     const std::string open = acl_disabled_warning({"127.0.0.1:4646", "10.0.0.1:4646"});
-    EXPECT_NE(open.find("10.0.0.1:4646"), std::string::npos) << open;
+    EXPECT_TRUE(open.contains("10.0.0.1:4646")) << open;
     EXPECT_NE(acl_disabled_warning({"[::]:4646"}), "");
 }
 

@@ -245,7 +245,7 @@ TEST_F(Dns, names_the_port_that_is_taken) {
     start();
     const auto second = another_server();
     ASSERT_FALSE(second);
-    EXPECT_NE(second.error().message.find(std::to_string(ports_.first())), std::string::npos);
+    EXPECT_TRUE(second.error().message.contains(std::to_string(ports_.first())));
 }
 
 TEST(DnsSettings, a_port_or_address_enables_dns_and_bad_values_fail) {

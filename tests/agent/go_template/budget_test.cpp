@@ -27,7 +27,7 @@ void expect_refusals(Cases cases) {
         const auto got = rendered_in_budget(text);
         EXPECT_FALSE(got) << text.substr(0, 200);
         if (got) continue;
-        EXPECT_NE(got.error().message.find(reason), std::string::npos) << got.error().message;
+        EXPECT_TRUE(got.error().message.contains(reason)) << got.error().message;
     }
 }
 
@@ -138,7 +138,7 @@ TEST(TemplateBudget, the_search_for_a_key_ends_when_it_is_cancelled) {
     options.is_cancelled = [&] { return ++asked >= 4; };
     const auto got = rendered_in_budget(R"({{sprig_genPrivateKey "rsa"}})", options);
     ASSERT_FALSE(got);
-    EXPECT_NE(got.error().message.find("cancelled"), std::string::npos) << got.error().message;
+    EXPECT_TRUE(got.error().message.contains("cancelled")) << got.error().message;
 }
 
 TEST(TemplateBudget, work_has_a_limit) {
@@ -160,7 +160,7 @@ TEST(TemplateBudget, a_rendering_ends_when_it_is_cancelled) {
     options.is_cancelled = [&] { return ++asked == 3; };
     const auto got = rendered_in_budget("{{range loop 100000}}{{.}}{{end}}", options);
     ASSERT_FALSE(got);
-    EXPECT_NE(got.error().message.find("cancelled"), std::string::npos) << got.error().message;
+    EXPECT_TRUE(got.error().message.contains("cancelled")) << got.error().message;
     EXPECT_EQ(asked, 3);
 }
 
@@ -169,7 +169,7 @@ TEST(TemplateBudget, a_limit_is_named_even_after_a_secret_was_read) {
     options.has_read_secrets = [] { return true; };
     const auto got = rendered_in_budget("{{containsAll (loop 99999) (loop 99999)}}", options);
     ASSERT_FALSE(got);
-    EXPECT_NE(got.error().message.find("too long"), std::string::npos) << got.error().message;
+    EXPECT_TRUE(got.error().message.contains("too long")) << got.error().message;
 }
 
 TEST(TemplateBudget, a_message_is_short_and_cut_between_characters) {

@@ -129,8 +129,7 @@ TEST(TemplateLanguage, mistakes_name_the_place) {
          }) {
         const auto got = filled(text);
         ASSERT_FALSE(got) << text << ": " << *got;
-        EXPECT_NE(got.error().message.find(part), std::string::npos)
-            << text << ": " << got.error().message;
+        EXPECT_TRUE(got.error().message.contains(part)) << text << ": " << got.error().message;
     }
 }
 

@@ -99,8 +99,8 @@ TEST(TemplateTable, every_function_has_a_line) {
     // The Vault tests cover these three functions with a fake Vault server.
     const std::set<std::string> of_vault{"secret", "secrets", "pkiCert"};
     for (const auto& [name, function] : functions_of_table({})) {
-        if (name.find('.') != std::string::npos || of_vault.contains(name)) continue;
-        EXPECT_NE(all.find(' ' + name + ' '), std::string::npos) << name;
+        if (name.contains('.') || of_vault.contains(name)) continue;
+        EXPECT_TRUE(all.contains(' ' + name + ' ')) << name;
     }
 }
 
@@ -111,8 +111,7 @@ TEST(TemplateTable, the_manual_lists_every_kind_of_difference) {
         for (const TableLine& line : read_table(name)) {
             if (line.difference.empty()) continue;
             EXPECT_NE(line.drover, line.nomad) << line.text;
-            EXPECT_NE(page.str().find("\n| " + line.difference + " |"), std::string::npos)
-                << line.difference;
+            EXPECT_TRUE(page.str().contains("\n| " + line.difference + " |")) << line.difference;
         }
     }
 }

@@ -224,8 +224,7 @@ TEST(TaskFunctions, those_that_are_not_there_say_why) {
          }) {
         const auto got = filled(text, {"env", "plugin"});
         ASSERT_FALSE(got) << text << ": " << *got;
-        EXPECT_NE(got.error().message.find(part), std::string::npos)
-            << text << ": " << got.error().message;
+        EXPECT_TRUE(got.error().message.contains(part)) << text << ": " << got.error().message;
     }
 }
 

@@ -60,7 +60,7 @@ TEST(Yaml, what_is_refused_has_its_place) {
     for (const Row& row : rows) {
         const std::string result = json_of(row.yaml);
         EXPECT_TRUE(result.starts_with("error: ")) << row.yaml << "\n" << result;
-        EXPECT_NE(result.find(row.json), std::string::npos) << row.yaml << "\n" << result;
+        EXPECT_TRUE(result.contains(row.json)) << row.yaml << "\n" << result;
     }
 }
 
@@ -72,7 +72,7 @@ TEST(Yaml, anchors_do_not_multiply_without_end) {
         for (int n = 0; n < 9; ++n) text += (n == 0 ? "*a" : ", *a") + std::to_string(i - 1);
         text += "]\n";
     }
-    EXPECT_NE(json_of(text).find("the value is too large"), std::string::npos);
+    EXPECT_TRUE(json_of(text).contains("the value is too large"));
     EXPECT_NE(json_of(std::string(100'000, '[')).find("error: "), std::string::npos);
 }
 

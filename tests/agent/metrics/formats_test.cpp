@@ -109,13 +109,12 @@ TEST(Telemetry, the_longest_prefix_decides_and_mistakes_are_named) {
     const Telemetry told = telemetry_of(config);
     EXPECT_TRUE(told.allows("nomad.raft.apply") && told.allows("nomad.client"));
     EXPECT_FALSE(told.allows("nomad.raft.peers") || told.allows("nomad.x"));
-    EXPECT_NE(config.warnings.at(0).find("telemetry.statsite_address"), std::string::npos);
+    EXPECT_TRUE(config.warnings.at(0).contains("telemetry.statsite_address"));
     for (const std::string wrong :
          {R"(prefix_filter = ["nomad"])", R"(collection_interval = "0s")"}) {
         const auto merged = merge_text(config, "b.hcl", "telemetry { " + wrong + " }");
         ASSERT_FALSE(merged) << wrong;
-        EXPECT_NE(merged.error().message.find("telemetry." + wrong.substr(0, 8)),
-                  std::string::npos);
+        EXPECT_TRUE(merged.error().message.contains("telemetry." + wrong.substr(0, 8)));
     }
 }
 

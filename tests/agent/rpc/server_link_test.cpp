@@ -109,7 +109,7 @@ TEST_F(ServerLinkTest, reports_the_error_if_no_server_answers) {
     connect({"127.0.0.1:1"});
     const Answer answer = ask(false).get();
     EXPECT_TRUE(answer.never_sent);
-    EXPECT_NE(answer.text.find("127.0.0.1:1: "), std::string::npos) << answer.text;
+    EXPECT_TRUE(answer.text.contains("127.0.0.1:1: ")) << answer.text;
 }
 
 TEST_F(ServerLinkTest, explains_that_the_serf_port_was_configured) {
@@ -119,7 +119,7 @@ TEST_F(ServerLinkTest, explains_that_the_serf_port_was_configured) {
     const auto serf = *io::Transport::start(std::move(options), {});
     connect({serf->address()});
     const std::string why = ask(false).get().text;
-    EXPECT_NE(why.find(serf->address() + " is a server's serf port"), std::string::npos) << why;
+    EXPECT_TRUE(why.contains(serf->address() + " is a server's serf port")) << why;
 }
 
 TEST_F(ServerLinkTest, retries_a_read_elsewhere_after_another_request_times_out) {

@@ -68,7 +68,7 @@ TEST_F(SearchInLog, ALongLineIsCutAroundTheMatchAndStaysText) {
     const Lines lines = all({.pattern = "needle"});
     ASSERT_EQ(lines.size(), 1U);
     EXPECT_LT(lines[0].size(), 5000U);
-    EXPECT_NE(lines[0].find("xneedle\uFFFDy"), std::string::npos);
+    EXPECT_TRUE(lines[0].contains("xneedle\uFFFDy"));
 }
 
 TEST_F(SearchInLog, FollowsNoSymbolicLink) {

@@ -55,7 +55,7 @@ std::set<std::string> hosted_state_machines() {
         }
     }
     std::erase_if(headers, [](const std::string& header) {
-        return source_text(header).find(" step(Instant now") == std::string::npos;
+        return !source_text(header).contains(" step(Instant now");
     });
     return headers;
 }
@@ -65,7 +65,7 @@ TEST(ArchitecturePage, names_every_state_machine_that_the_agent_hosts) {
     const std::set<std::string> headers = hosted_state_machines();
     EXPECT_FALSE(headers.empty());
     for (const std::string& header : headers)
-        EXPECT_NE(section.find("`" + header + "`"), std::string::npos) << header;
+        EXPECT_TRUE(section.contains("`" + header + "`")) << header;
 }
 
 TEST(ArchitecturePage, counts_the_rows_of_its_table_of_state_machines) {
@@ -73,7 +73,7 @@ TEST(ArchitecturePage, counts_the_rows_of_its_table_of_state_machines) {
                                                         {9, "Nine"}, {10, "Ten"},  {11, "Eleven"}};
     const std::string table = passage("| State machine |", "\n\n");
     const std::string count = numbers.at(std::ranges::count(table, '\n') - 1);
-    EXPECT_NE(architecture().find(count + " smaller state machines"), std::string::npos) << count;
+    EXPECT_TRUE(architecture().contains(count + " smaller state machines")) << count;
 }
 
 TEST(ArchitecturePage, names_only_source_files_that_exist) {

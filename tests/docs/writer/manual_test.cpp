@@ -83,7 +83,7 @@ TEST(Manual, pages_name_what_they_are_about) {
     for (const Program& program : {describe_drover(), describe_sim()}) {
         for (const Page& page : man_pages(program)) {
             EXPECT_TRUE(page.name.ends_with(".1")) << page.name;
-            EXPECT_NE(page.text.find(".SH NAME\n"), std::string::npos) << page.name;
+            EXPECT_TRUE(page.text.contains(".SH NAME\n")) << page.name;
             for (std::size_t at = page.text.find("\n."); at != std::string::npos;
                  at = page.text.find("\n.", at + 1)) {
                 const std::string macro = page.text.substr(at + 2, 2);

@@ -50,7 +50,7 @@ TEST(RightsPage, every_request_of_a_user_has_a_row_with_its_declared_right) {
             const Needs& needs = field->options().GetExtension(schema::needs);
             if (needs.caller() == Needs::SERVER || needs.caller() == Needs::OWN_NODE) continue;
             const auto row = rights.extract(field->name());
-            EXPECT_TRUE(row && row.mapped().find(words_for(needs)) != std::string::npos)
+            EXPECT_TRUE(row && row.mapped().contains(words_for(needs)))
                 << rights_page << " needs a row that says \"" << words_for(needs)
                 << "\" and has <!-- " << field->name() << " -->";
         }
@@ -62,7 +62,7 @@ TEST(RightsPage, every_request_of_a_user_has_a_row_with_its_declared_right) {
 TEST(RightsPage, names_every_namespace_capability_and_every_scope) {
     const std::string page = source_text(rights_page);
     const auto expect_named = [&](const auto& word) {
-        EXPECT_NE(page.find("`" + std::string{word.text} + "`"), std::string::npos) << word.text;
+        EXPECT_TRUE(page.contains("`" + std::string{word.text} + "`")) << word.text;
     };
     for (const auto& word : acl::namespace_capabilities) expect_named(word);
     for (const auto& word : acl::scope_words) expect_named(word);

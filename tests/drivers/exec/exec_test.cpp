@@ -163,7 +163,7 @@ std::size_t processes_with(const std::string& text) {
     std::size_t count = 0;
     for (const pid_t pid : every_process()) {
         const auto line = read_file("/proc/" + std::to_string(pid) + "/cmdline", 1U << 20U);
-        if (line && line->find(text) != std::string::npos) ++count;
+        if (line && line->contains(text)) ++count;
     }
     return count;
 }

@@ -26,8 +26,8 @@ TEST(Guest, LimitsAreEnforcedWithCgroupV2) {
     const auto passed = console.find("[  PASSED  ]");
     ASSERT_NE(passed, std::string::npos) << console;
     EXPECT_NE(console.find("[  PASSED  ]", passed + 1), std::string::npos) << console;
-    EXPECT_EQ(console.find("[  SKIPPED ]"), std::string::npos) << console;
-    EXPECT_EQ(console.find("[  FAILED  ]"), std::string::npos) << console;
+    EXPECT_FALSE(console.contains("[  SKIPPED ]")) << console;
+    EXPECT_FALSE(console.contains("[  FAILED  ]")) << console;
 }
 
 }  // namespace

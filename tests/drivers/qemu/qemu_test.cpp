@@ -80,9 +80,8 @@ TEST_F(QemuTest, a_machine_starts_and_is_switched_off_by_its_power_button) {
         ExitCatcher catcher;
         const auto started = qemu->start(task.spec, catcher.callback());
         ASSERT_TRUE(started) << started.error().message;
-        const bool ready = eventually([&] {
-            return catcher.count() > 0 || task.output().find("ready") != std::string::npos;
-        });
+        const bool ready =
+            eventually([&] { return catcher.count() > 0 || task.output().contains("ready"); });
         EXPECT_TRUE(ready && catcher.count() == 0)
             << task.output() << content_of(task.log("stderr"));
         ASSERT_TRUE(qemu->stop(started->handle, "", std::chrono::hours{1}));

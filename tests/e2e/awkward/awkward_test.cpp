@@ -100,7 +100,7 @@ private:
         if (answer.timed_out && ++timeouts_ > timeouts_max)
             throw std::runtime_error{"too many requests timed out, the last was " + report};
         EXPECT_NE(answer.status, 0U) << "no answer to " << report;
-        EXPECT_EQ(answer.head.find("\nX-Injected"), std::string::npos) << report;
+        EXPECT_FALSE(answer.head.contains("\nX-Injected")) << report;
         if (has_invalid_target(request)) {
             EXPECT_EQ(answer.status, 400U) << report;
         }
@@ -149,7 +149,7 @@ private:
         set_parameter(request, "unread", "1");
         const RawResponse answer = send("parameter " + name, request);
         const auto warns_of = [&](const std::string& one) {
-            return answer.head.find("parameter " + one + " has no effect") != std::string::npos;
+            return answer.head.contains("parameter " + one + " has no effect");
         };
         if (warns_of("unread")) return !warns_of(name);
         const RawResponse plain = send("the good request", valid_request());
@@ -234,7 +234,7 @@ TEST(AwkwardValues, crash_no_agent_and_corrupt_no_data) {
     try {
         subject.bootstrap();
         for (const Sample& sample : all_samples()) {
-            if (sample.route().find(route_filter) == std::string::npos) continue;
+            if (!sample.route().contains(route_filter)) continue;
             fuzzer.visit(sample);
             ++routes;
             if (share == 1)

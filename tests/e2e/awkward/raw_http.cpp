@@ -48,7 +48,7 @@ RawResponse send_raw(const std::string& address, const RawRequest& request,
     // Close with a reset, so that no port stays in TIME_WAIT.
     connection.set(SOL_SOCKET, SO_LINGER, linger{1, 0});
     std::string bytes;
-    while (bytes.find(end_of_head) == std::string::npos) {
+    while (!bytes.contains(end_of_head)) {
         const ssize_t got = connection.read_into(bytes);
         if (got <= 0) return {0, got < 0 && errno == EAGAIN};
     }

@@ -93,9 +93,9 @@ std::string TargetCluster::parsed_job(const std::string& file) {
 }
 
 std::string TargetCluster::expand(std::string text) {
-    if (text.find('<') == std::string::npos) return text;
+    if (!text.contains('<')) return text;
     for (const auto& [name, value] : names_) text = replaced(std::move(text), name, value);
-    if (text.find("<serial>") != std::string::npos) ++serial_;
+    if (text.contains("<serial>")) ++serial_;
     text = replaced(std::move(text), "<serial>", std::to_string(serial_));
     return replaced(std::move(text), "<slot>", std::to_string(serial_ % job_slots));
 }
@@ -180,7 +180,7 @@ void TargetCluster::wait_for_evaluation(const std::string& id) {
     const RawRequest request = RawRequest::of("GET", "/v1/evaluation/" + id);
     for (int i = 0; i < 100; ++i) {
         const RawResponse answer = send(cluster.server(0), request);
-        if (answer.body.find(R"("Status":"pending")") == std::string::npos) return;
+        if (!answer.body.contains(R"("Status":"pending")")) return;
         cluster::pause_for(std::chrono::milliseconds{2});
     }
 }

@@ -42,7 +42,7 @@ public:
         handlers.on_message = [this](const std::string& message) {
             const std::lock_guard lock{mutex_};
             bytes_ += message.size();
-            if (message.find(R"("Error":)") != std::string::npos) has_failed_ = true;
+            if (message.contains(R"("Error":)")) has_failed_ = true;
             socket_->next();
         };
         handlers.on_writable = [] {};

@@ -60,7 +60,7 @@ public:
     [[nodiscard]] bool sees(const std::string& text) {
         return eventually([&] {
             read();
-            return seen_.find(text) != std::string::npos;
+            return seen_.contains(text);
         });
     }
     [[nodiscard]] int exit_code() {
@@ -214,7 +214,7 @@ TEST_F(AllocExec, reports_an_unknown_command_or_task_in_one_line) {
           Row{{"-task=other", "web", "true"}, "unknown task name \"other\""}}) {
         std::string output;
         EXPECT_EQ(run_at(site_->cluster.client(1), row.arguments, output), 1);
-        EXPECT_NE(output.find(row.expected), std::string::npos) << output;
+        EXPECT_TRUE(output.contains(row.expected)) << output;
         EXPECT_EQ(std::count(output.begin(), output.end(), '\n'), 1) << output;
     }
 }
@@ -222,7 +222,7 @@ TEST_F(AllocExec, reports_an_unknown_command_or_task_in_one_line) {
 TEST_F(AllocExec, lists_and_runs_job_actions) {
     for (const Machine* machine : site_->cluster.machines()) {
         const std::string output = machine->cli({"job", "action", "-job=web"});
-        EXPECT_NE(output.find("greet   web         server"), std::string::npos) << output;
+        EXPECT_TRUE(output.contains("greet   web         server")) << output;
         EXPECT_EQ(machine->cli({"job", "action", "-job=web", "greet"}, 4), "hello blue\n");
     }
 }

@@ -56,16 +56,15 @@ TEST_F(PausedTasks, are_paused_and_resumed_through_any_agent) {
         EXPECT_TRUE(reaches_state("running"));
     }
     const Machine& any = cluster_.client(1);
-    EXPECT_NE(any.cli({"alloc", "pause", "-state=stop", "-job", "web"}, 1)
-                  .find("-state must be pause, run or scheduled, not \"stop\""),
-              std::string::npos);
-    EXPECT_NE(any.cli({"alloc", "pause", "-status", "-job", "web"}, 1).find("specify the task"),
-              std::string::npos);
+    EXPECT_TRUE(any.cli({"alloc", "pause", "-state=stop", "-job", "web"}, 1)
+                    .contains("-state must be pause, run or scheduled, not \"stop\""));
+    EXPECT_TRUE(
+        any.cli({"alloc", "pause", "-status", "-job", "web"}, 1).contains("specify the task"));
 
     for (const Machine* machine : cluster_.machines()) {
         const std::string error_text =
             machine->cli({"alloc", "exec", "-task=server", "-job", "web", "true"}, 1);
-        EXPECT_NE(error_text.find("disable_remote_exec"), std::string::npos) << error_text;
+        EXPECT_TRUE(error_text.contains("disable_remote_exec")) << error_text;
     }
 
     // One task is paused and the other is still starting. Neither may block the job from stopping.

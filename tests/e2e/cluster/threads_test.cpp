@@ -26,7 +26,7 @@ std::string job_with_download(int count, const io::HttpServer& server) {
 bool is_getter(pid_t process) {
     std::string command;
     std::getline(std::ifstream{"/proc/" + std::to_string(process) + "/cmdline"}, command);
-    return command.find("fetch-artifact") != std::string::npos;
+    return command.contains("fetch-artifact");
 }
 
 // Returns 0 if the agent downloads nothing.

@@ -20,7 +20,7 @@ std::string kernel() {
     std::error_code error;
     for (const auto& entry : std::filesystem::directory_iterator{"/boot", error}) {
         const std::string path = entry.path().string();
-        if (path.find("/vmlinuz-") != std::string::npos) newest = std::max(newest, path);
+        if (path.contains("/vmlinuz-")) newest = std::max(newest, path);
     }
     return newest;
 }

@@ -23,7 +23,7 @@ int passing(const TwoAgents& agents, const std::string& job) {
     int count = 0;
     for (const Json& one : agents.server().allocations(job)) {
         const Json checks = agents.get("/v1/client/allocation/" + text(one, {"ID"}) + "/checks");
-        count += schema::print_json(checks).find("\"success\"") != std::string::npos ? 1 : 0;
+        count += schema::print_json(checks).contains("\"success\"") ? 1 : 0;
     }
     return count;
 }

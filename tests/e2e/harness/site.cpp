@@ -38,7 +38,7 @@ std::string ipv6(unsigned number) {
 }
 
 std::string add_address(const std::string& address, const char* device) {
-    const bool is_ipv6 = address.find(':') != std::string::npos;
+    const bool is_ipv6 = address.contains(':');
     return "addr add " + address + (is_ipv6 ? "/64 nodad dev " : "/16 dev ") + device + "\n";
 }
 
@@ -91,7 +91,7 @@ Host::Host(Site& site, std::string name, unsigned number, HostOptions options)
 Host::~Host() = default;
 
 std::string Host::endpoint(std::uint16_t port) const {
-    const bool is_ipv6 = address().find(':') != std::string::npos;
+    const bool is_ipv6 = address().contains(':');
     return (is_ipv6 ? "[" + address() + "]:" : address() + ":") + std::to_string(port);
 }
 
@@ -111,7 +111,7 @@ std::string Host::with_new_addresses() {
 void Host::move() {
     std::string lines;
     for (const auto& address : addresses_) {
-        const bool is_ipv6 = address.find(':') != std::string::npos;
+        const bool is_ipv6 = address.contains(':');
         lines += "addr del " + address + (is_ipv6 ? "/64" : "/16") + " dev eth0\n";
     }
     configure(lines + with_new_addresses());

@@ -41,7 +41,7 @@ TEST_P(FiveMachines, with_only_join_addresses_form_a_cluster_and_run_a_job) {
             EXPECT_EQ(machine->command({"alloc", "fs", text(allocation, {"ID"}), "alloc"}, output),
                       0)
                 << machine->name() << ": " << output;
-            EXPECT_NE(output.find("logs/"), std::string::npos) << machine->name() << output;
+            EXPECT_TRUE(output.contains("logs/")) << machine->name() << output;
         }
     }
 }

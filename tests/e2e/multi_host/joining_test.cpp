@@ -48,9 +48,9 @@ TEST_F(Joining, a_failed_join_reports_the_reason) {
     const std::string other = cluster.host_of(cluster.server(1)).address();
     std::string output;
     EXPECT_EQ(join(cluster.server(0), {other + ":1"}, output), 1);
-    EXPECT_NE(output.find(other + ":1: Connection refused"), std::string::npos) << output;
+    EXPECT_TRUE(output.contains(other + ":1: Connection refused")) << output;
     EXPECT_EQ(join(cluster.server(0), {other}, output), 0) << output;
-    EXPECT_NE(output.find("belongs to another cluster"), std::string::npos) << output;
+    EXPECT_TRUE(output.contains("belongs to another cluster")) << output;
     // The servers keep contacting each other after the command, and both log the conflict.
     for (const Machine* server : cluster.machines())
         EXPECT_TRUE(server->await_log("belongs to another cluster"));

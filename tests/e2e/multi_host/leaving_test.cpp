@@ -41,7 +41,7 @@ protected:
     }
 
     static bool says(const Machine& on, const std::string& server, const std::string& status) {
-        return line_about(server, on).find(status) != std::string::npos;
+        return line_about(server, on).contains(status);
     }
 
     static bool takes_writes(const Machine& server, const std::string& job) {
@@ -78,7 +78,7 @@ TEST_F(Leaving, a_dead_server_is_removed_and_can_rejoin) {
     EXPECT_TRUE(eventually([&] { return says(other, dead.name(), "failed"); }));
     // Wait twice, because a failed server is removed after one minute and eventually() also times
     // out after one minute.
-    const auto removed = [&] { return voters(other).find(dead.name()) == std::string::npos; };
+    const auto removed = [&] { return !voters(other).contains(dead.name()); };
     EXPECT_TRUE(eventually(removed) || eventually(removed));
     EXPECT_TRUE(takes_writes(other, "meanwhile"));
     dead.start();

@@ -36,7 +36,7 @@ public:
             << std::strerror(errno);
     }
     void send(const std::string& address) const {
-        const bool is_ipv4 = address.find(':') == std::string::npos;
+        const bool is_ipv4 = !address.contains(':');
         const sockaddr_in6 to = at(is_ipv4 ? "::ffff:" + address : address);
         (void)::sendto(socket_.get(), "letter", 6, 0, reinterpret_cast<const sockaddr*>(&to),
                        sizeof to);
@@ -95,8 +95,8 @@ TEST_F(Hosts, have_only_the_configured_address_families_and_routes) {
     const auto routes = [](const Host& host) {
         return content_of(host.first_process().host_path("/proc/1/net/route"));
     };
-    EXPECT_NE(routes(old).find("eth0\t00000000\t"), std::string::npos) << routes(old);
-    EXPECT_EQ(routes(young).find("eth0"), std::string::npos) << routes(young);
+    EXPECT_TRUE(routes(old).contains("eth0\t00000000\t")) << routes(old);
+    EXPECT_FALSE(routes(young).contains("eth0")) << routes(young);
     EXPECT_TRUE(std::filesystem::exists(old.first_process().host_path("/sys/class/net/eth0")));
 }
 
@@ -161,8 +161,8 @@ TEST_F(Hosts, get_new_addresses_that_the_others_know_by_name) {
         on_other.send(one.addresses()[family]);
         EXPECT_TRUE(on_one.receives(delivery_timeout_ms)) << one.addresses()[family];
         const std::string names = content_of(other.first_process().host_path("/etc/hosts"));
-        EXPECT_NE(names.find(one.addresses()[family] + " one\n"), std::string::npos) << names;
-        EXPECT_EQ(names.find(before[family] + " "), std::string::npos) << names;
+        EXPECT_TRUE(names.contains(one.addresses()[family] + " one\n")) << names;
+        EXPECT_FALSE(names.contains(before[family] + " ")) << names;
     }
 }
 

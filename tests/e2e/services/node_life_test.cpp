@@ -45,7 +45,7 @@ protected:
         EXPECT_TRUE(eventually([&] {
             for (const Json& one : agents_->server().allocations(id)) {
                 seen = TwoAgents::events(one);
-                if (seen.find(part) != std::string::npos) found = one;
+                if (seen.contains(part)) found = one;
             }
             return !found.is_null();
         })) << seen;
@@ -118,8 +118,8 @@ TEST_F(NodeLife, events_hold_the_config_before_interpolation) {
     run("source", "true", "env {\n T = \"hunter2\"\n}\nartifact {\n source = \"local/${T}\"\n}");
     for (const Json& one : {with_event("direct", "/no/${secret.s.k}"),
                             with_event("through", "/no/${P}"), with_event("source", "local/${T}")})
-        EXPECT_EQ(schema::print_json(one).find("hunter2"), std::string::npos);
-    EXPECT_EQ(agents_->node().logged().find("hunter2"), std::string::npos);
+        EXPECT_FALSE(schema::print_json(one).contains("hunter2"));
+    EXPECT_FALSE(agents_->node().logged().contains("hunter2"));
 }
 
 // Release 0.2.0 records a running task as failed if it does not have the task's driver.
@@ -164,8 +164,8 @@ TEST_F(NodeLife, a_task_restarts_with_cached_values_after_an_agent_restart_witho
     const Json kept = with_event("kept", "Started"), forged = with_event("forged", "Started");
     const auto processes = {process_of(kept), process_of(forged)};
     const std::string file = "secrets/.drover-last-values", line = "s3cret s3cret s3cret\n";
-    EXPECT_EQ(agents_->file(kept, file).find("s3cret"), std::string::npos);
-    if (agents_->node().logged().find("stored on disk") != std::string::npos)
+    EXPECT_FALSE(agents_->file(kept, file).contains("s3cret"));
+    if (agents_->node().logged().contains("stored on disk"))
         GTEST_SKIP() << "this machine cannot mount a tmpfs";
 
     agents_->server().kill();

@@ -53,7 +53,7 @@ protected:
             << TwoAgents::events(first(id));
     }
     static bool has_event(const Json& allocation, const std::string& part) {
-        return TwoAgents::events(allocation).find(part) != std::string::npos;
+        return TwoAgents::events(allocation).contains(part);
     }
     static void expect_event(const std::string& id, const std::string& part) {
         EXPECT_TRUE(eventually([&] { return has_event(first(id), part); }))

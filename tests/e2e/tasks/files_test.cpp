@@ -171,7 +171,7 @@ TEST_F(TaskFiles, an_object_of_s3_is_fetched_with_a_signed_request) {
     expect_event("forged", "HTTP 403; check aws_access_key_id");
     run("unescaped", block("se/cr+et"), "true");
     expect_event("unescaped", "write + as %2B");
-    EXPECT_EQ(events_of("unescaped").find("se/cr"), std::string::npos) << "the secret is shown";
+    EXPECT_FALSE(events_of("unescaped").contains("se/cr")) << "the secret is shown";
 }
 
 TEST_F(TaskFiles, a_task_that_is_stopped_waits_for_no_download) {
@@ -185,7 +185,7 @@ TEST_F(TaskFiles, a_task_that_is_stopped_waits_for_no_download) {
     agent_->cli({"job", "stop", "-detach", "stopped"});
     EXPECT_TRUE(agent_->await_allocations("stopped", 1, R"("ClientStatus":"complete")"))
         << events_of("stopped");
-    EXPECT_EQ(events_of("stopped").find("Driver Failure"), std::string::npos);
+    EXPECT_FALSE(events_of("stopped").contains("Driver Failure"));
     // The other task shares the download, which must continue after the first task stops.
     std::ofstream{served_ / "endless"}.put('a');
     expect_output("goes-on", "came\n");

@@ -107,7 +107,7 @@ TEST(Limits, AreEnforcedWithCgroupsV2) {
     machine.add(DROVER_PROGRAM, "/bin/drover");
     const std::string console = machine.run(script);
 
-    EXPECT_NE(line_with(console, "Terminated").find("OOM Killed"), std::string::npos) << console;
+    EXPECT_TRUE(line_with(console, "Terminated").contains("OOM Killed")) << console;
     const std::string cores = line_with(console, "Cpus_allowed_list");
     EXPECT_EQ(cores.find_first_of(",-"), std::string::npos) << console;
 

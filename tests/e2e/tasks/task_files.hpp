@@ -81,8 +81,7 @@ protected:
         return cluster::TwoAgents::events(agent_->first_allocation(id));
     }
     static void expect_event(const std::string& id, const std::string& part) {
-        EXPECT_TRUE(eventually([&] { return events_of(id).find(part) != std::string::npos; }))
-            << events_of(id);
+        EXPECT_TRUE(eventually([&] { return events_of(id).contains(part); })) << events_of(id);
     }
     static Json node() {
         const std::string id = cluster::text(items(agent_->get("/v1/nodes")).at(0), {"ID"});

@@ -34,7 +34,7 @@ protected:
             std::string output;
             EXPECT_EQ(agents->server(0).command(one.words, output, previous().path), one.code)
                 << output;
-            EXPECT_NE(output.find(one.expected), std::string::npos) << output;
+            EXPECT_TRUE(output.contains(one.expected)) << output;
         }
     }
     std::string first_id(const std::string& path) {

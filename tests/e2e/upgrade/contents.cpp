@@ -6,7 +6,7 @@ namespace {
 using cluster::items;
 using cluster::text;
 
-bool names_launch(std::string_view id) { return id.find("/periodic-") != std::string_view::npos; }
+bool names_launch(std::string_view id) { return id.contains("/periodic-"); }
 
 // Removes the child jobs of periodic launches, their rows in lists, and their counts in the
 // parent's summary.
@@ -35,7 +35,7 @@ bool are_no_children(const Json& then, const Json& now) {
 // Release 0.2.0 wrongly lists a dispatched job as parameterized.
 bool is_corrected_flag(const Json& row, const std::string& name, const Json& value) {
     return name == "ParameterizedJob" && value.boolean() != nullptr &&
-           text(row, {"ID"}).find("/dispatch-") != std::string::npos;
+           text(row, {"ID"}).contains("/dispatch-");
 }
 
 // Since release 0.4.0, the built-in namespace and node pools have Nomad's descriptions.

@@ -42,8 +42,7 @@ TEST_F(RollingUpgrade, upgrades_and_downgrades_one_server_at_a_time_until_finali
     }
 
     const std::string status = expect_success(agents, current(), {"operator", "upgrade", "status"});
-    EXPECT_NE(status.find("possible, to release " + previous().release), std::string::npos)
-        << status;
+    EXPECT_TRUE(status.contains("possible, to release " + previous().release)) << status;
     expect_success(agents, current(), {"operator", "upgrade", "finalize"});
     const auto level = agents.get("/v1/operator/upgrade/status");
     ASSERT_TRUE(level);
@@ -53,8 +52,8 @@ TEST_F(RollingUpgrade, upgrades_and_downgrades_one_server_at_a_time_until_finali
     late.restart(previous().path);
     ASSERT_TRUE(eventually([&] { return !late.runs(); })) << "it must not serve anything";
     const std::string needed = "needs feature level " + std::to_string(state::newest_level);
-    EXPECT_NE(late.logged().find(needed), std::string::npos);
-    EXPECT_NE(late.logged().find("start the release that it was upgraded to"), std::string::npos);
+    EXPECT_TRUE(late.logged().contains(needed));
+    EXPECT_TRUE(late.logged().contains("start the release that it was upgraded to"));
     late.restart(current().path);
     EXPECT_TRUE(eventually([&] { return agents.is_ready() && agents.agrees(); }));
     EXPECT_EQ(agents.tasks_of("web"), tasks);

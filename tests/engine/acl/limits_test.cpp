@@ -32,8 +32,7 @@ TEST(Limits, other_texts_are_only_bounded) {
     EXPECT_TRUE(check_token_name("Ada's laptop, " + std::string(242, '!')));
     EXPECT_FALSE(check_token_name(std::string(257, 'a')));
     EXPECT_TRUE(check_description(std::string(256, 'a')));
-    EXPECT_NE(check_description(std::string(257, 'a')).error().message.find("has 257 bytes"),
-              std::string::npos);
+    EXPECT_TRUE(check_description(std::string(257, 'a')).error().message.contains("has 257 bytes"));
 }
 
 TEST(Limits, only_client_tokens_name_policies_or_roles) {
@@ -58,10 +57,9 @@ TEST(Limits, a_token_lasts_for_ever_or_between_its_bounds) {
          {Duration{-1}, Duration{1}, Duration{seconds{59}}, Duration{hours{24}} + Duration{1}}) {
         EXPECT_FALSE(check_token_lifetime(lifetime, bounds)) << lifetime.count();
     }
-    EXPECT_NE(check_token_lifetime(seconds{5}, bounds)
-                  .error()
-                  .message.find("(was 5s): give it between 1m0s and 24h0m0s"),
-              std::string::npos);
+    EXPECT_TRUE(check_token_lifetime(seconds{5}, bounds)
+                    .error()
+                    .message.contains("(was 5s): give it between 1m0s and 24h0m0s"));
     EXPECT_TRUE(check_token_lifetime(seconds{5}, {.shortest = seconds{5}, .longest = seconds{5}}));
 }
 

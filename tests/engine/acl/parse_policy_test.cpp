@@ -122,8 +122,8 @@ TEST(ParsePolicy, every_capability_has_its_word) {
 TEST(ParsePolicy, a_text_without_a_rule_allows_nothing) {
     EXPECT_EQ(parsed(""), Policy{});
     EXPECT_EQ(parsed("\n "), Policy{});
-    EXPECT_NE(refusal("# later").find("there is no rule in it"), std::string::npos);
-    EXPECT_NE(refusal("{}").find("there is no rule in it"), std::string::npos);
+    EXPECT_TRUE(refusal("# later").contains("there is no rule in it"));
+    EXPECT_TRUE(refusal("{}").contains("there is no rule in it"));
 }
 
 struct Refusal {
@@ -136,7 +136,7 @@ class Refused : public ::testing::TestWithParam<Refusal> {};
 TEST_P(Refused, error_has_position_value_and_remedy) {
     const std::string message = refusal(GetParam().text);
     for (const std::string& part : GetParam().told) {
-        EXPECT_NE(message.find(part), std::string::npos)
+        EXPECT_TRUE(message.contains(part))
             << GetParam().text << "\nlacks: " << part << "\nin: " << message;
     }
 }
@@ -195,12 +195,12 @@ TEST(ParsePolicy, all_problems_are_reported_in_source_order) {
 
 TEST(ParsePolicy, sizes_and_depths_are_bounded) {
     const std::string large(policy_size_max + 1, ' ');
-    EXPECT_NE(refusal(large + "agent { policy = \"read\" }").find("too large"), std::string::npos);
-    EXPECT_NE(refusal("{" + large + "}").find("too large"), std::string::npos);
+    EXPECT_TRUE(refusal(large + "agent { policy = \"read\" }").contains("too large"));
+    EXPECT_TRUE(refusal("{" + large + "}").contains("too large"));
     std::string deep, list;
     for (int i = 0; i < 10'000; ++i) deep += "a {", list += "[";
-    EXPECT_NE(refusal(deep).find("too deeply"), std::string::npos);
-    EXPECT_NE(refusal("a = " + list).find("too deeply"), std::string::npos);
+    EXPECT_TRUE(refusal(deep).contains("too deeply"));
+    EXPECT_TRUE(refusal("a = " + list).contains("too deeply"));
     EXPECT_NE(refusal("{\"a\": " + list).find("too deeply"), std::string::npos);
 }
 

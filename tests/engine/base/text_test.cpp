@@ -47,7 +47,7 @@ RC_GTEST_PROP(Text, any_bytes_become_valid_text, ()) {
     const std::string shown = escaped_for_terminal(bytes);
     RC_ASSERT(is_utf8(shown));
     RC_ASSERT(shown.find_first_of("\n\x1b") == std::string::npos);
-    RC_ASSERT(shown.find("\xc2\x9b") == std::string::npos);
+    RC_ASSERT(!shown.contains("\xc2\x9b"));
 }
 
 TEST(Text, the_first_invalid_byte_is_found_and_replaced) {

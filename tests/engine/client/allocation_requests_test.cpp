@@ -19,9 +19,7 @@ std::string refusal(const ScriptedHost& host) {
     const auto& refused = host.last<Answer>().refusal;
     return refused ? refused->message : "";
 }
-bool has(const std::string& text, const std::string& part) {
-    return text.find(part) != std::string::npos;
-}
+bool has(const std::string& text, const std::string& part) { return text.contains(part); }
 
 TEST(AllocationRequests, a_manual_restart_does_not_count_against_the_restart_policy) {
     JobSpec spec;

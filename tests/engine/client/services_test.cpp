@@ -172,7 +172,7 @@ TEST(Services, a_service_that_interpolation_makes_huge_is_not_registered) {
     recover_with(host, {{"LARGE", std::string(300UL << 10U, 'x')}});
     EXPECT_EQ(host.told().instances_size(), 0);
     const auto& events = host.reports.at(id_of(1)).task_states(0).events();
-    EXPECT_NE(events.rbegin()->display_message().find("more than 256 KiB"), std::string::npos);
+    EXPECT_TRUE(events.rbegin()->display_message().contains("more than 256 KiB"));
 }
 
 TEST(Services, services_are_reported_again_when_the_catalog_epoch_changes) {

@@ -12,7 +12,7 @@ namespace {
 bool has_logged(const ScriptedHost& host, const std::string& words) {
     return std::ranges::any_of(host.log, [&](const Effect& effect) {
         const auto* const report = std::get_if<Report>(&effect);
-        return report != nullptr && report->text.find(words) != std::string::npos;
+        return report != nullptr && report->text.contains(words);
     });
 }
 
@@ -33,7 +33,7 @@ void expect_quarantined(ScriptedHost& host, const std::string& reason) {
         EXPECT_FALSE(host.runs(1, "web"));
         EXPECT_TRUE(host.runs(2, "web"));
         EXPECT_EQ(host.reported(1), "failed");
-        EXPECT_NE(host.task_state(1, "web").DebugString().find(reason), std::string::npos);
+        EXPECT_TRUE(host.task_state(1, "web").DebugString().contains(reason));
         EXPECT_EQ(host.client->conditions().quarantined_allocations, 1U);
         EXPECT_TRUE(records::read({host.durable.begin(), host.durable.end()}, id_of(200).raw()));
     }
@@ -132,7 +132,7 @@ TEST(FullDisk, is_reported_until_twice_the_minimum_is_free) {
     measure(host, 128);
     EXPECT_EQ(registered_problem(host), "");
     measure(host, 1000, 255);
-    EXPECT_NE(host.client->conditions().disk_problem.find("inodes"), std::string::npos);
+    EXPECT_TRUE(host.client->conditions().disk_problem.contains("inodes"));
     EXPECT_TRUE(host.runs(1, "web"));
 }
 
@@ -144,7 +144,7 @@ TEST(FullDisk, failed_writes_are_retried_when_there_is_space) {
     host.publish();
     host.advance(seconds{5});
     measure(host, 1000);  // the retry fails as well
-    EXPECT_NE(registered_problem(host).find("cannot store"), std::string::npos);
+    EXPECT_TRUE(registered_problem(host).contains("cannot store"));
     host.disk = ScriptedHost::Disk::answers;
     measure(host, 1000);
     EXPECT_EQ(registered_problem(host), "");

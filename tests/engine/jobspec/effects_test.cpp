@@ -86,11 +86,11 @@ TEST(Effects, each_ignored_field_is_named_with_its_path) {
          {"network: device has no effect",
           "group \"g\", task \"t\", template: vault_grace has no effect in this release\n",
           "service \"web\": meta has no effect with provider nomad"}) {
-        EXPECT_NE(text.find(line), std::string::npos) << line << "is not in\n" << text;
+        EXPECT_TRUE(text.contains(line)) << line << "is not in\n" << text;
     }
-    EXPECT_EQ(text.find("ephemeral_disk"), std::string::npos) << text;
-    EXPECT_EQ(text.find("vault has"), std::string::npos) << text;
-    EXPECT_EQ(text.find("identity"), std::string::npos) << text;
+    EXPECT_FALSE(text.contains("ephemeral_disk")) << text;
+    EXPECT_FALSE(text.contains("vault has")) << text;
+    EXPECT_FALSE(text.contains("identity")) << text;
 }
 
 }  // namespace

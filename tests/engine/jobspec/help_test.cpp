@@ -42,17 +42,17 @@ TEST(Help, a_message_says_what_to_write) {
     };
     for (const Row& row : rows) {
         const std::string errors = errors_of(job_of(row.task));
-        EXPECT_NE(errors.find(row.words), std::string::npos) << row.task << "\n" << errors;
+        EXPECT_TRUE(errors.contains(row.words)) << row.task << "\n" << errors;
     }
     const std::string near =
         errors_of("variable \"driver\" { default = \"x\" }\n" + job_of("driver = var.drivers"));
-    EXPECT_NE(near.find("did you mean \"driver\"?"), std::string::npos) << near;
+    EXPECT_TRUE(near.contains("did you mean \"driver\"?")) << near;
 }
 
 TEST(Help, json_that_is_no_job_of_the_api_is_named) {
     const auto job = parse_json(R"({"job": {"web": {"group": {"g": {}}}}})");
     ASSERT_FALSE(job);
-    EXPECT_NE(job.error().message.find("HCL in JSON notation"), std::string::npos);
+    EXPECT_TRUE(job.error().message.contains("HCL in JSON notation"));
 }
 
 TEST(Help, unknown_json_members_cause_a_warning) {
@@ -86,7 +86,7 @@ TEST(Encoding, every_editor_s_file_is_the_same_text) {
     for (const std::string& bytes : {"\xFF\xFE\0\0j\0\0\0"s, "\xFF\xFEj"s, "\xFF\xFE\0\xD8j\0"s}) {
         const auto read = hcl::utf8_text(bytes);
         ASSERT_FALSE(read);
-        EXPECT_NE(read.error().find("save the file as UTF-8"), std::string::npos) << read.error();
+        EXPECT_TRUE(read.error().contains("save the file as UTF-8")) << read.error();
     }
 }
 

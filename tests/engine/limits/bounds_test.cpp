@@ -99,7 +99,7 @@ TEST(Bounds, each_bound_admits_its_limit_and_refuses_one_more) {
         const Bound bound = stated_for(*path.back());
         if (const std::uint64_t size = bound.most + bound.bytes; size != 0) {
             EXPECT_EQ(error_with(path, 1, size), "");
-            EXPECT_NE(error_with(path, 1, size + 1).find(", and the limit is "), std::string::npos);
+            EXPECT_TRUE(error_with(path, 1, size + 1).contains(", and the limit is "));
             ++tried;
         }
         if (bound.items == 0) continue;
@@ -128,7 +128,7 @@ schema::Job with_groups(schema::Job job, int count) {
     return job;
 }
 
-#define EXPECT_MENTIONS(text, part) EXPECT_NE((text).find(part), std::string::npos) << (text)
+#define EXPECT_MENTIONS(text, part) EXPECT_TRUE((text).contains(part)) << (text)
 
 TEST(Bounds, an_error_names_the_field_its_value_and_the_limit) {
     schema::Job job = server::service_job("j", 1);

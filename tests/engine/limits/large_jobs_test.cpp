@@ -21,9 +21,7 @@ using namespace std::chrono_literals;
 
 constexpr std::int64_t longest_duration = std::numeric_limits<std::int64_t>::max();
 
-bool mentions(const std::string& text, std::string_view part) {
-    return text.find(part) != std::string::npos;
-}
+bool mentions(const std::string& text, std::string_view part) { return text.contains(part); }
 
 struct LargeJobs : ::testing::Test {
     std::vector<std::string> interrupted;

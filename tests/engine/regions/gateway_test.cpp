@@ -50,8 +50,8 @@ TEST(Gateway, keeps_nodes_and_members_in_their_region) {
     for (const std::string text :
          {"register_node {}", "register_server {}", "query { members {} }"}) {
         EXPECT_TRUE(outcome_at_gateway(text, Origin::region).starts_with("No path")) << text;
-        EXPECT_NE(outcome_at_gateway("region: 'west' " + text, Origin::user).find("is in \"east\""),
-                  std::string::npos);
+        EXPECT_TRUE(
+            outcome_at_gateway("region: 'west' " + text, Origin::user).contains("is in \"east\""));
     }
 }
 

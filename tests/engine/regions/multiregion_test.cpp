@@ -47,7 +47,7 @@ TEST(Multiregion, an_invalid_block_is_refused_with_its_value) {
         const auto checked =
             jobspec::check_multiregion(job_from_text("multiregion {" + block + "}"));
         ASSERT_FALSE(checked) << block;
-        EXPECT_NE(checked.error().message.find(words), std::string::npos) << block;
+        EXPECT_TRUE(checked.error().message.contains(words)) << block;
     }
 }
 

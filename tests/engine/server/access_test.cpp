@@ -226,7 +226,7 @@ TEST_F(Access, a_reader_of_events_sees_its_own_and_is_sent_away_when_its_token_g
     topic.set_key("*");
     topic.set_name("*");
     EXPECT_EQ(failure_of(call(token.secret_id(), request)), Errc::permission_denied);
-    EXPECT_EQ(call(root, request).SerializeAsString().find(token.secret_id()), std::string::npos);
+    EXPECT_FALSE(call(root, request).SerializeAsString().contains(token.secret_id()));
     topic.set_name("Job");
     cluster.run_for(1s);
     const schema::Response seen = call(token.secret_id(), request);
@@ -481,7 +481,7 @@ TEST_F(Access, a_root_key_stays_until_the_secrets_of_auth_methods_are_sealed_ane
     retire.mutable_change_root_key()->set_retire(node_id(200).raw());
     remove.mutable_change_root_key()->set_remove(node_id(200).raw());
     EXPECT_EQ(failure_of(call(root, retire)), Errc::conflict);
-    EXPECT_NE(call(root, remove).failure().message().find("auth method idp"), std::string::npos);
+    EXPECT_TRUE(call(root, remove).failure().message().contains("auth method idp"));
 
     Request reseal = method_sealed_by(201);
     reseal.mutable_change_acl()->set_reseal(true);
@@ -560,7 +560,7 @@ TEST(AccessBeforeFinalizing, the_bootstrap_names_the_command_that_is_missing) {
     request.mutable_change_acl()->mutable_bootstrap();
     request.mutable_authentication()->mutable_vouched()->set_fresh_secret(node_id(1).text());
     const std::string told = cluster.call(leader, request).failure().message();
-    EXPECT_NE(told.find("operator upgrade finalize"), std::string::npos) << told;
+    EXPECT_TRUE(told.contains("operator upgrade finalize")) << told;
     request.mutable_finalize_upgrade();
     EXPECT_NE(failure_of(cluster.call(leader, request)), Errc::permission_denied);
 }

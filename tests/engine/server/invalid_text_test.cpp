@@ -122,7 +122,7 @@ TEST(InvalidText, a_repair_does_not_excuse_a_wrong_digest) {
     }
     const auto read = state::read_snapshot(sections);
     ASSERT_FALSE(read);
-    EXPECT_NE(read.error().message.find("digest"), std::string::npos);
+    EXPECT_TRUE(read.error().message.contains("digest"));
 }
 
 TEST(InvalidText, a_restore_is_repaired_before_it_is_proposed) {

@@ -38,7 +38,7 @@ TEST(JobKind, a_registered_job_keeps_its_kind) {
                 EXPECT_EQ(failure_of(response), std::nullopt);
             } else {
                 EXPECT_EQ(failure_of(response), Errc::invalid_argument);
-                EXPECT_NE(response.failure().message().find("job stop -purge a"), std::string::npos)
+                EXPECT_TRUE(response.failure().message().contains("job stop -purge a"))
                     << response.failure().message();
             }
         }

@@ -26,7 +26,7 @@ TEST(ExternalServers, a_job_is_kept_to_the_nodes_that_have_them_or_else_warned) 
     const auto constraints = [&] {
         return cluster.call(leader, read_job("a")).job().task_groups(0).constraints();
     };
-    EXPECT_NE(warnings().find("no node reaches the Consul cluster \"default\""), std::string::npos);
+    EXPECT_TRUE(warnings().contains("no node reaches the Consul cluster \"default\""));
     EXPECT_TRUE(constraints().empty());
 
     schema::Request node = register_node(1);
@@ -36,8 +36,8 @@ TEST(ExternalServers, a_job_is_kept_to_the_nodes_that_have_them_or_else_warned) 
     EXPECT_TRUE(constraints().empty()) << "an unchanged job needs none while all nodes have Consul";
     ASSERT_EQ(failure_of(cluster.call(leader, register_node(2))), std::nullopt);
     const std::string later = warnings();
-    EXPECT_EQ(later.find("Consul"), std::string::npos);
-    EXPECT_NE(later.find("no node reaches the Vault cluster \"east\""), std::string::npos);
+    EXPECT_FALSE(later.contains("Consul"));
+    EXPECT_TRUE(later.contains("no node reaches the Vault cluster \"east\""));
     ASSERT_EQ(constraints().size(), 1);
     EXPECT_EQ(constraints().Get(0).l_target(), "${attr.consul.version}");
 }
@@ -50,7 +50,7 @@ TEST(Services, removing_an_instance_that_is_not_there_names_it) {
     request.mutable_remove_service()->set_id("one");
     const schema::Response response = cluster.call(leader, request);
     EXPECT_EQ(failure_of(response), Errc::not_found);
-    EXPECT_NE(response.failure().message().find("\"one\""), std::string::npos);
+    EXPECT_TRUE(response.failure().message().contains("\"one\""));
 }
 
 }  // namespace

@@ -38,7 +38,7 @@ TEST(SnapshotChoice, FallsBackOnlyIfTheLogReachesTheOlderFile) {
 
     const auto refused = choice.finish(raft::Index{11});
     ASSERT_FALSE(refused);
-    EXPECT_NE(refused.error().message.find("the log begins after entry 11"), std::string::npos);
+    EXPECT_TRUE(refused.error().message.contains("the log begins after entry 11"));
 }
 
 TEST(SnapshotChoice, NamesEveryDefectIfNoFileCanBeLoaded) {
@@ -48,8 +48,8 @@ TEST(SnapshotChoice, NamesEveryDefectIfNoFileCanBeLoaded) {
     const auto refused = choice.finish({});
     ASSERT_FALSE(refused);
     EXPECT_EQ(refused.error().code, Errc::corrupt);
-    EXPECT_NE(refused.error().message.find("snapshots/new: "), std::string::npos);
-    EXPECT_NE(refused.error().message.find("snapshots/old: input/output"), std::string::npos);
+    EXPECT_TRUE(refused.error().message.contains("snapshots/new: "));
+    EXPECT_TRUE(refused.error().message.contains("snapshots/old: input/output"));
 }
 
 }  // namespace

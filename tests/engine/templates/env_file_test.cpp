@@ -33,7 +33,7 @@ TEST(EnvFile, parses_quotes_comments_and_export) {
          {"A=1\nsecret", "1A=2", "A='x", "A=\"C:\\Windows\"", "=x", "a b=x"}) {
         const auto wrong = parse_env(text);
         ASSERT_FALSE(wrong) << text;
-        EXPECT_EQ(wrong.error().message.find("secret"), std::string::npos);
+        EXPECT_FALSE(wrong.error().message.contains("secret"));
         EXPECT_TRUE(wrong.error().message.starts_with("line ")) << wrong.error().message;
     }
 }

@@ -120,7 +120,7 @@ TEST(Feeds, ANewSubscriberGetsNoResultFromBeforeARevocation) {
     host.watch(2);
     host.run(20);
     ASSERT_EQ(host.received[2].size(), 1U);
-    EXPECT_NE(host.received[2][0].find("403"), std::string::npos);
+    EXPECT_TRUE(host.received[2][0].contains("403"));
 }
 
 TEST(Feeds, TheLastSocketEndsQueriesAndTimers) {

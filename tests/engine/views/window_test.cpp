@@ -80,7 +80,7 @@ TEST(Windows, DeclaredColumnsAreSearchedAndSorted) {
     EXPECT_EQ(names({{"search", "ops"}}), (Names{"ops", "devops"}));
     EXPECT_EQ(names({{"id", state::testing::node_id(1).text()}}), Names{"dev"});
     const std::string refusal{*read_view(world, "bogus").text()};
-    EXPECT_NE(refusal.find("auth-methods, binding-rules"), std::string::npos) << refusal;
+    EXPECT_TRUE(refusal.contains("auth-methods, binding-rules")) << refusal;
 }
 
 }  // namespace

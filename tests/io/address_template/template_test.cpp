@@ -110,7 +110,7 @@ TEST(InterfaceTemplate, errors_list_the_valid_values) {
     const auto names = [](const std::string& text, const std::string& remedy) {
         const std::string told = expand(text);
         EXPECT_TRUE(told.starts_with("refused: ")) << told;
-        EXPECT_NE(told.find(remedy), std::string::npos) << told;
+        EXPECT_TRUE(told.contains(remedy)) << told;
     };
     names("{{ GetPrivatIP }}", "GetPrivateIP");
     names("{{ GetAllInterfaces }}", "attr \"address\"");

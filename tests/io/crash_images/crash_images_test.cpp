@@ -122,8 +122,8 @@ void try_image(const Recording& recording, Harm harm, const fs::path& directory,
     const auto records = open_store(directory);
     if (!records) {
         const Error& error = records.error();
-        const bool is_named = error.code == Errc::corrupt &&
-                              error.message.find(directory.string()) != std::string::npos;
+        const bool is_named =
+            error.code == Errc::corrupt && error.message.contains(directory.string());
         if (!is_named || harm != Harm::damage) return tally.wrong.push_back(what + error.message);
         if (open_store(directory)) return tally.wrong.push_back(what + "it is refused only once");
         ++tally.refused;

@@ -25,9 +25,7 @@ std::string path_of(int descriptor) {
 
 // RocksDB's text log has no part in recovery.
 void record(FileOperation operation) {
-    if (!operation.path.starts_with(recorded_prefix) ||
-        operation.path.find("/LOG") != std::string::npos)
-        return;
+    if (!operation.path.starts_with(recorded_prefix) || operation.path.contains("/LOG")) return;
     operation.path.erase(0, recorded_prefix.size());
     if (operation.kind == OperationKind::rename) operation.data.erase(0, recorded_prefix.size());
     recorded.push_back(std::move(operation));

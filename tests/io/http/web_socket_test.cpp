@@ -145,7 +145,7 @@ TEST_P(WebSocketTest, a_request_without_upgrade_gets_400) {
     const auto answer = (*client)->request("GET", "/");
     ASSERT_TRUE(answer) << answer.error().message;
     EXPECT_EQ(answer->status, 400U);
-    EXPECT_NE(answer->body.find("web socket"), std::string::npos) << answer->body;
+    EXPECT_TRUE(answer->body.contains("web socket")) << answer->body;
 }
 
 INSTANTIATE_TEST_SUITE_P(WebSockets, WebSocketTest, testing::Bool(), [](const auto& info) {

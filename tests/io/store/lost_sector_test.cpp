@@ -98,7 +98,7 @@ TEST_P(LostSector, is_noticed_or_costs_nothing) {
                 EXPECT_TRUE(*found == whole) << file << " at " << at << ": " << found->size()
                                              << " keys of " << whole.size() << " are there";
             } else {
-                EXPECT_NE(found.error().message.find(file.string()), std::string::npos)
+                EXPECT_TRUE(found.error().message.contains(file.string()))
                     << file << " at " << at << ": " << found.error().message;
             }
         }

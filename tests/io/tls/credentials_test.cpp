@@ -49,18 +49,17 @@ TEST(Credentials, are_refused_with_the_file_and_the_remedy) {
     EXPECT_EQ(load_error(files), files.ca_file + ": there is no such file; correct its path");
     files = good;
     files.certificate = authority.path("no.pem");
-    EXPECT_NE(load_error(files).find("no.pem: holds no certificate"), std::string::npos);
+    EXPECT_TRUE(load_error(files).contains("no.pem: holds no certificate"));
     files = good;
     files.key = authority.path("no.pem");
-    EXPECT_NE(load_error(files).find("no.pem: holds no private key"), std::string::npos);
+    EXPECT_TRUE(load_error(files).contains("no.pem: holds no private key"));
     files = good;
     files.key = other.key;
-    EXPECT_NE(load_error(files).find("is not the key of " + good.certificate), std::string::npos);
+    EXPECT_TRUE(load_error(files).contains("is not the key of " + good.certificate));
     files = good;
     files.key.clear();
-    EXPECT_NE(load_error(files).find("must be set together"), std::string::npos);
-    EXPECT_NE(load_error(good, {.cipher_suites = {"TLS_WITH_LUCK"}}).find("TLS_WITH_LUCK"),
-              std::string::npos);
+    EXPECT_TRUE(load_error(files).contains("must be set together"));
+    EXPECT_TRUE(load_error(good, {.cipher_suites = {"TLS_WITH_LUCK"}}).contains("TLS_WITH_LUCK"));
     EXPECT_EQ(load_error(good, {.cipher_suites = {"TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305",
                                                   "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384",
                                                   "TLS_AES_128_GCM_SHA256"}}),

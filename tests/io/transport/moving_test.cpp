@@ -84,7 +84,7 @@ TEST(Moving, a_request_is_not_sent_to_another_node_at_the_same_address) {
     const RequestOutcome outcome = asker.ask({address, "predecessor"});
     ASSERT_FALSE(outcome);
     EXPECT_EQ(outcome.error().delivery, Delivery::never_sent);
-    EXPECT_NE(outcome.error().reason.find("another agent answers there"), std::string::npos);
+    EXPECT_TRUE(outcome.error().reason.contains("another agent answers there"));
 }
 
 TEST(Moving, a_socket_for_all_addresses_takes_both_families) {
@@ -140,7 +140,7 @@ TEST(Moving, an_address_change_closes_old_connections_and_advertises_the_new_one
         mover.transport->moved("10.99.0.2:4647");
         EXPECT_TRUE(mover.sees<PeerDisconnected>([&](const PeerDisconnected& one) {
             return one.dialled && one.address == over_old.text &&
-                   one.reason.find("address has changed") != std::string::npos;
+                   one.reason.contains("address has changed");
         }));
         EXPECT_EQ(mover.ask({"10.99.0.2" + server.port()}).value(), "10.99.0.2:4647");
         EXPECT_EQ(mover.ask(over_loopback).value(), "10.99.0.1:4647") << "that one still stands";

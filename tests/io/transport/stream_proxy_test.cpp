@@ -85,7 +85,7 @@ TEST_F(ProxiedStream, delivers_more_than_all_buffers_hold_in_order_and_then_the_
 TEST_F(ProxiedStream, passes_on_the_reason_of_a_reset) {
     accept().reset("the disk is gone");
     const Error error = inbox->wait({}).value().error.value_or(Error{});
-    EXPECT_NE(error.message.find("the disk is gone"), std::string::npos) << error.message;
+    EXPECT_TRUE(error.message.contains("the disk is gone")) << error.message;
 }
 
 TEST_F(ProxiedStream, ends_at_the_source_when_the_reader_leaves) {

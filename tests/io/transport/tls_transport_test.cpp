@@ -59,8 +59,8 @@ struct TestPeer {
 };
 
 bool holds(const std::string& text, const std::string& part) {
-    EXPECT_NE(text.find(part), std::string::npos) << text;
-    return text.find(part) != std::string::npos;
+    EXPECT_TRUE(text.contains(part)) << text;
+    return text.contains(part);
 }
 
 TransportTls tls(std::shared_ptr<const Credentials> credentials) {

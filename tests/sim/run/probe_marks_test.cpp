@@ -46,8 +46,7 @@ TEST(ProbeMark, IsRefusedIfMisspeltOrOutsideSometimes) {
     const auto expect_refused = [](const std::string& keys, const std::string& words) {
         const auto scenario = read_probed(keys);
         ASSERT_FALSE(scenario) << keys;
-        EXPECT_NE(scenario.error().message.find(words), std::string::npos)
-            << scenario.error().message;
+        EXPECT_TRUE(scenario.error().message.contains(words)) << scenario.error().message;
     };
     expect_refused("check: {sometimes: 'mark(probe.raft.leader_lsot)'}",
                    "did you mean \"probe.raft.leader_lost\"?");

@@ -23,7 +23,7 @@ void expect_verdict(const std::string& text, Class verdict, const std::string& c
         const RunReport report = run(*scenario, seed, nullptr);
         ASSERT_EQ(report.verdict, verdict) << "seed " << seed << ": " << report.message;
         EXPECT_EQ(report.check, check) << report.message;
-        EXPECT_NE(report.message.find(words), std::string::npos) << report.message;
+        EXPECT_TRUE(report.message.contains(words)) << report.message;
         for (const bool seen : report.sometimes) EXPECT_TRUE(seen) << "seed " << seed;
     }
 }

@@ -247,8 +247,7 @@ TEST(ScenarioReference, gives_the_type_of_each_key) {
                 list_after(answer(file_with(place, key, nonsense, keys.at(key))), "; known: ");
             const bool has_its_own_table =
                 key == "do" || key == "families" || place == "load.job.tasks";
-            if (!words.empty() && !has_its_own_table &&
-                row.cells[1].find("condition") == std::string::npos)
+            if (!words.empty() && !has_its_own_table && !row.cells[1].contains("condition"))
                 expect_same(place + "." + key + ":", quoted_words(row.cells[1]), words);
         }
     }

@@ -32,7 +32,7 @@ void expect(const Row& row, const Result<Scenario>& scenario) {
         EXPECT_EQ(error_text, "") << row.text;
     } else {
         EXPECT_TRUE(error_text.starts_with("step.yaml:5:")) << row.text << ": " << error_text;
-        EXPECT_NE(error_text.find(row.error), std::string::npos) << row.text << ": " << error_text;
+        EXPECT_TRUE(error_text.contains(row.error)) << row.text << ": " << error_text;
     }
 }
 
@@ -127,7 +127,7 @@ TEST(JobCheck, reports_an_invalid_job_with_its_position) {
     ASSERT_FALSE(sound);
     EXPECT_TRUE(sound.error().message.starts_with("job.yaml:3:33: load.job \"bad\" would be"))
         << sound.error().message;
-    EXPECT_NE(sound.error().message.find("memory"), std::string::npos) << sound.error().message;
+    EXPECT_TRUE(sound.error().message.contains("memory")) << sound.error().message;
 }
 
 TEST(TimelineReader, an_expected_failure_of_an_unknown_check_is_refused) {

@@ -185,7 +185,7 @@ JsonValue limits_json(const LimitsBlock& block) {
 
 // Redacts an address that contains credentials.
 std::string address_without_login(const external::Endpoint& endpoint) {
-    return endpoint.address.find('@') == std::string::npos ? endpoint.address : "<redacted>";
+    return !endpoint.address.contains('@') ? endpoint.address : "<redacted>";
 }
 
 // "Consul" and "Vault" are the members of Nomad before 1.7, and describe the clusters named

@@ -41,7 +41,7 @@ Result<std::vector<std::string>> arguments_of(const std::string& command_json) {
     std::vector<std::string> arguments;
     const bool is_list = json && json->array() != nullptr;
     for (const JsonValue& one : is_list ? *json->array() : JsonValue::Array{}) {
-        if (one.text() == nullptr || one.text()->find('\0') != std::string::npos) break;
+        if (one.text() == nullptr || one.text()->contains('\0')) break;
         arguments.push_back(*one.text());
     }
     if (is_list && !arguments.empty() && arguments.size() == json->array()->size())

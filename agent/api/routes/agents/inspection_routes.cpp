@@ -44,7 +44,7 @@ void fail_inspection(const Exchange& exchange, const DebugRequest& debug_request
                      const Error& error) {
     if (error.message.starts_with(unknown_server_text))
         return exchange.fail(is_of_log(debug_request) ? 400 : 500, error.message);
-    if (debug_request.node && error.message.find(" is not connected") != std::string::npos)
+    if (debug_request.node && error.message.contains(" is not connected"))
         return exchange.fail(404, "No path to node");
     // Release 0.2.0 treats every stream from another agent as a request about an allocation.
     if (error.message == "this node does not hold the allocation")

@@ -73,8 +73,7 @@ void resolve_global(const ExchangePtr& exchange, void (*then)(const ExchangePtr&
     // This request does not authorise the caller, so it bypasses the exchange and must not open its
     // gate.
     backend.ask(std::move(request), [exchange, then](const server::ResponsePtr& response) {
-        const bool has_joined =
-            ("\n" + response->host_answer()).find("\nglobal\n") != std::string::npos;
+        const bool has_joined = ("\n" + response->host_answer()).contains("\nglobal\n");
         if (has_joined) exchange->take_global_literally();
         // A request with a body moves to a worker, because parsing may be slow and other responses
         // wait for this thread.

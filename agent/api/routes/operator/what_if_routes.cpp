@@ -133,7 +133,7 @@ void predict(const ExchangePtr& exchange) {
     for (const auto& [name, value] : exchange->request().query) {
         if (std::ranges::find(prediction_options, name) == prediction_options.end()) continue;
         if (exchange->parameter(name) == nullptr || value.empty() ||
-            value.size() > prediction_option_bytes_max || value.find('\0') != std::string::npos)
+            value.size() > prediction_option_bytes_max || value.contains('\0'))
             return exchange->fail(400, name + " must have 1 to 256 bytes of text");
         key.options.push_back("--" + name + "=" + value);
     }

@@ -227,7 +227,7 @@ CommandError acl_error(const std::string& doing, const Error& error) {
          "server/acl-bootstrap-reset below the data_dir of a server, and ask that server again."}};
     std::string message = "Error " + doing + ": " + error.message;
     for (const auto& [cause, step] : next_steps) {
-        if (error.message.find(cause) != std::string::npos) message.append("\n").append(step);
+        if (error.message.contains(cause)) message.append("\n").append(step);
     }
     // This bare message means that no token was sent. With a token, the servers append the missing
     // capability.

@@ -58,7 +58,7 @@ void read_target(const Invocation& invocation, RawRequest& request) {
                                                 {"region", invocation.api->region()}}) {
         if (value.empty() || (parsed && io::find_parameter(parsed->query, name) != nullptr))
             continue;
-        request.target += request.target.find('?') == std::string::npos ? '?' : '&';
+        request.target += !request.target.contains('?') ? '?' : '&';
         request.target += name + "=" + percent_encoded(value);
     }
 }

@@ -66,7 +66,7 @@ int region_set_authority(const Invocation& invocation) {
         JsonValue::Object{{"AuthoritativeRegion", region}, {"Force", is_forced}});
     if (!reply) {
         const std::string& why = reply.error().message;
-        const bool may_force = !is_forced && why.find("none of its servers") != std::string::npos;
+        const bool may_force = !is_forced && why.contains("none of its servers");
         return report_error("Error moving the authority: " + why +
                             (may_force ? "\nIf the present authority is lost, add -force." : ""));
     }

@@ -35,7 +35,7 @@ JsonValue flag_pairs(const Invocation& invocation, const std::string& flag) {
 Result<void> send_secrets_in_header(const Invocation& invocation) {
     std::string header;
     for (const std::string& item : invocation.flags.values("secret")) {
-        if (item.find('=') == std::string::npos || item.find_first_of(",\r\n") != std::string::npos)
+        if (!item.contains('=') || item.find_first_of(",\r\n") != std::string::npos)
             return fail(Errc::invalid_argument,
                         "-secret must have the form key=value, without commas and line breaks");
         header += (header.empty() ? "" : ",") + item;

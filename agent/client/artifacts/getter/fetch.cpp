@@ -70,7 +70,7 @@ std::string own_known_hosts() {
 std::string packing_of(const Source& source) {
     if (source.archive.empty()) return archive_kind(name_in_url(source.url));
     const std::string kind = archive_kind("." + source.archive);
-    return source.archive.find('.') == std::string::npos || source.archive == kind ? kind : "";
+    return !source.archive.contains('.') || source.archive == kind ? kind : "";
 }
 
 // Fetches one file from git. The URL's last segment names a file at the top level of the repository

@@ -32,7 +32,7 @@ std::string find_folder(const std::string& root, const std::string& pattern) {
     std::vector<fs::path> matches{fs::path{root}};
     for (const fs::path& part : fs::path{pattern}.relative_path().lexically_normal()) {
         if (part.empty() || part == ".") continue;
-        if (part == ".." || part.string().find('\0') != std::string::npos)
+        if (part == ".." || part.string().contains('\0'))
             give_up("the folder " + shown + " must be a path within it", false);
         std::vector<fs::path> below;
         for (const fs::path& folder : matches) add_matches(folder, part, below);

@@ -38,7 +38,7 @@ bool is_one_word(std::string_view text) {
 
 bool names_s3(std::string_view host_and_path) {
     const std::string_view labels = amazon_labels_of(host_and_path);
-    return labels.starts_with("s3") || labels.find(".s3") != std::string_view::npos;
+    return labels.starts_with("s3") || labels.contains(".s3");
 }
 
 Result<S3Access> take_s3_access(std::string_view url, std::map<std::string, std::string>& options) {

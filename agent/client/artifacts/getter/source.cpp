@@ -94,8 +94,8 @@ bool is_scp_address(const std::string& text) {
 
 bool stays_within(const std::string& name) {
     const std::string path = "/" + name + "/";
-    return path.find("//") == std::string::npos && path.find("/./") == std::string::npos &&
-           path.find("/../") == std::string::npos && path.find('\0') == std::string::npos;
+    return !path.contains("//") && !path.contains("/./") && !path.contains("/../") &&
+           !path.contains('\0');
 }
 
 Result<std::string> without_kind(std::string text, Source& source) {
@@ -157,8 +157,7 @@ Result<Source> parse_source(std::string text, const std::map<std::string, std::s
     const auto query = take_options(source, options);
     if (!query) return tl::unexpected{query.error()};
     take_folder(source);
-    if (source.url.find("://") != std::string::npos)
-        source.folder = percent_decoded_leniently(source.folder);
+    if (source.url.contains("://")) source.folder = percent_decoded_leniently(source.folder);
     if (auto added = add_query(source, *query); !added) return tl::unexpected{added.error()};
     if (source.ref.starts_with('-')) return refuse("ref \"" + source.ref + "\" names no version");
     const std::string& name = source.file_name;

@@ -29,8 +29,7 @@ std::string name_in_url(const std::string& url) {
     std::string last = plain.substr(plain.rfind('/') + 1);
     const std::size_t scheme = plain.find("://");
     const bool is_host = scheme != std::string::npos && scheme + 2 == plain.rfind('/');
-    const bool fine =
-        !last.empty() && last != "." && last != ".." && last.find('\0') == std::string::npos;
+    const bool fine = !last.empty() && last != "." && last != ".." && !last.contains('\0');
     return fine && !is_host ? last : "artifact";
 }
 

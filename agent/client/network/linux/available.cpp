@@ -44,8 +44,7 @@ bool can_bridge(const std::string& plugin_path, AvailableNetworks& offers) {
 }
 
 bool is_version(std::string_view word) {
-    return !word.empty() && word.front() >= '0' && word.front() <= '9' &&
-           word.find('.') != std::string_view::npos;
+    return !word.empty() && word.front() >= '0' && word.front() <= '9' && word.contains('.');
 }
 
 }  // namespace
@@ -54,7 +53,7 @@ std::string version_in(std::string_view description) {
     std::istringstream lines{std::string{description}};
     std::string newest;
     for (std::string line; std::getline(lines, line);) {
-        const bool protocols = line.find("protocol") != std::string::npos;
+        const bool protocols = line.contains("protocol");
         std::istringstream words{line};
         for (std::string word; words >> word;) {
             if (word.front() == 'v') word.erase(0, 1);

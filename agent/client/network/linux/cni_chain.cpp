@@ -42,7 +42,7 @@ JsonValue configuration(const Chain& chain, const JsonValue& plugin, bool with_r
 
 bool has_ipv6(const JsonValue& result) {
     return std::ranges::any_of(items_of(member(result, "ips")), [](const JsonValue& one) {
-        return text_in(one, "address").find(':') != std::string::npos;
+        return text_in(one, "address").contains(':');
     });
 }
 
@@ -50,7 +50,7 @@ bool has_ipv6(const JsonValue& result) {
 // error is harmless, because the plugin has already verified the IPv4 rules.
 bool is_false_alarm(const Chain& chain, const JsonValue& plugin, const Error& error) {
     return text_in(plugin, "type") == "portmap" && !has_ipv6(chain.result) &&
-           error.message.find("ipv6") != std::string::npos;
+           error.message.contains("ipv6");
 }
 
 }  // namespace

@@ -38,7 +38,7 @@ Result<void> ensure_for_subnets(const BridgeOptions& bridge, const char* table, 
                                 RuleOf rule_of) {
     for (const std::string& subnet : {bridge.subnet, bridge.subnet_ipv6}) {
         if (subnet.empty()) continue;
-        const bool ipv6 = subnet.find(':') != std::string::npos;
+        const bool ipv6 = subnet.contains(':');
         if (auto done = ensure_rule(ipv6, table, chain, rule_of(subnet)); !done) return done;
     }
     return {};
@@ -69,9 +69,7 @@ Result<void> add_to_firewalld(const BridgeOptions& bridge) {
                     "; run `firewall-cmd --zone=trusted --add-interface=" + bridge.name + "`");
 }
 
-bool mentions(const std::string& chain, const std::string& text) {
-    return chain.find(text) != std::string::npos;
-}
+bool mentions(const std::string& chain, const std::string& text) { return chain.contains(text); }
 
 }  // namespace
 

@@ -81,7 +81,7 @@ NetworkStatus status_from_result(const JsonValue& result) {
     for (const JsonValue& one : items_of(member(result, "ips"))) {
         std::string address = text_in(one, "address");
         address.resize(std::min(address.find('/'), address.size()));
-        const bool v6 = address.find(':') != std::string::npos;
+        const bool v6 = address.contains(':');
         std::string& target = v6 ? made.address_v6 : made.address;
         if (target.empty()) target = std::move(address);
     }

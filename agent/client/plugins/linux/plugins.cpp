@@ -24,9 +24,8 @@ constexpr std::size_t devices_bytes_max = std::size_t{256} << 10;
 void log_plugin_output(const std::string& name, const std::string& output) {
     std::istringstream lines{output};
     for (std::string line; std::getline(lines, line);) {
-        const bool is_problem = line.find(R"("@level":"error")") != std::string::npos ||
-                                line.find(R"("@level":"warn")") != std::string::npos ||
-                                line.starts_with("panic:");
+        const bool is_problem = line.contains(R"("@level":"error")") ||
+                                line.contains(R"("@level":"warn")") || line.starts_with("panic:");
         log(is_problem ? LogLevel::warn : LogLevel::debug, "client.plugin", name + ": " + line);
     }
 }

@@ -21,7 +21,7 @@ bool is_on_shared_mount(const std::string& path) {
     std::ifstream mounts{"/proc/self/mountinfo"};
     for (std::string line; std::getline(mounts, line);) {
         if (line.starts_with(std::to_string(info.stx_mnt_id) + " "))
-            return line.find(" shared:") != std::string::npos;
+            return line.contains(" shared:");
     }
     return false;
 }

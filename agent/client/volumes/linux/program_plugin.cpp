@@ -101,8 +101,7 @@ Result<Created> create_by_program(const Directories& directories,
     const JsonValue result = schema::parse_json(*output).value_or(JsonValue{});
     const std::string path = schema::text_member(result, "path");
     const auto bytes = schema::integer_member(result, "bytes");
-    if (path.empty() || path.find('\0') != std::string::npos ||
-        (!bytes && result.find("bytes") != nullptr))
+    if (path.empty() || path.contains('\0') || (!bytes && result.find("bytes") != nullptr))
         return wrong_output(*output, R"({"path": "/srv/data", "bytes": 0})");
     return Created{path, bytes.value_or(0)};
 }

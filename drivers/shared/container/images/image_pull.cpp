@@ -13,7 +13,7 @@ constexpr std::int64_t megabyte = 1'000'000;
 // Only a malformed image name is a permanent error. A tag may be pushed late, and credentials may
 // be renewed.
 Errc code_of(const std::string& message) {
-    const bool malformed = message.find("invalid reference") != std::string::npos;
+    const bool malformed = message.contains("invalid reference");
     return malformed ? Errc::invalid_argument : Errc::overloaded;
 }
 

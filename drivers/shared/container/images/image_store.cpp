@@ -51,8 +51,7 @@ Result<void> ImageStore::fetch(const ImageRequest& request,
     const bool searches = options_.searches_registries && is_short_name(request.name);
     auto pulled = pull_with_login(request, searches, on_progress);
     // Podman says this if registries.conf names no registry for short names.
-    if (!pulled && searches &&
-        pulled.error().message.find("no unqualified-search registries") != std::string::npos)
+    if (!pulled && searches && pulled.error().message.contains("no unqualified-search registries"))
         return pull_with_login(request, false, on_progress);
     return pulled;
 }
@@ -86,7 +85,7 @@ Result<void> ImageStore::load(const ImageRequest& request) {
                                                request.given_up);
     if (!loaded) return tl::unexpected{loaded.error()};
     // The response is a sequence of JSON objects, any of which may report an error.
-    const auto has = [&](const char* key) { return loaded->body.find(key) != std::string::npos; };
+    const auto has = [&](const char* key) { return loaded->body.contains(key); };
     if (loaded->status >= 400 || has("\"errorDetail\":") || has("\"error\":")) {
         return fail(Errc::invalid_argument, "cannot load image " + request.name + " from " +
                                                 request.archive + ": " + loaded->body);

@@ -14,7 +14,7 @@ constexpr std::size_t head_size_max = 64U << 10U;
 // Verifies the PID, because a runtime behind a TCP port may report PIDs of another namespace.
 bool runs_in(const std::string& container, pid_t pid) {
     const auto groups = read_file("/proc/" + std::to_string(pid) + "/cgroup", 65536);
-    return groups && !container.empty() && groups->find(container) != std::string::npos;
+    return groups && !container.empty() && groups->contains(container);
 }
 
 }  // namespace

@@ -32,7 +32,7 @@ bool read_mode(ConfigReader& reader, std::string_view key, bool usual) {
 }
 
 bool is_valid_path(const std::string& path) {
-    return path.size() > 1 && path.front() == '/' && path.find("/../") == std::string::npos &&
+    return path.size() > 1 && path.front() == '/' && !path.contains("/../") &&
            !path.ends_with("/..");
 }
 

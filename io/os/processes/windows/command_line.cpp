@@ -31,7 +31,7 @@ Result<std::wstring> command_line_of(const std::vector<std::string>& command) {
     const char* const separators = is_batch ? " \t&|<>()^,;=" : " \t\n\v\"";
     std::string line = '"' + with_backslashes(program) + '"';
     for (auto word = command.begin() + 1; word != command.end(); ++word) {
-        if (word->find('\0') != std::string::npos)
+        if (word->contains('\0'))
             return fail(Errc::invalid_argument, "an argument holds a NUL character");
         if (is_batch && word->find_first_of("\"%!\r\n") != std::string::npos) {
             return fail(Errc::invalid_argument,

@@ -18,7 +18,7 @@ Result<std::string> take_shell_word(std::string_view& rest) {
             word += rest.substr(1, used++ - 1);
         } else if (rest.front() == '\\' && rest.size() > 1) {
             word += rest[used++];
-        } else if (rest.front() == '\\' || special.find(rest.front()) != std::string_view::npos) {
+        } else if (rest.front() == '\\' || special.contains(rest.front())) {
             return fail(Errc::invalid_argument,
                         "a shell would interpret " + std::string{rest.substr(0, 1)});
         } else {

@@ -110,7 +110,7 @@ void call_alloc_pause(CommandInput& input, CommandCall& call) {
 void call_var_put(CommandInput& input, CommandCall& call) {
     schema::Variable& variable = *call.request.mutable_change_variable()->mutable_variable();
     variable.set_path(input.argument());
-    if (input.argument().find('=') == std::string::npos) reject_usage("an item needs a value");
+    if (!input.argument().contains('=')) reject_usage("an item needs a value");
     call.needs_nodes = true;
     for (const auto& key : input.view.tables().of<state::RootKeys>().all()) {
         if (key->state() != "active") continue;

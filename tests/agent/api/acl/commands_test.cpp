@@ -25,7 +25,7 @@ Outcome type_acl(const AclAgent& agent, std::vector<std::string> words) {
 }
 
 testing::AssertionResult holds(const std::string& text, const std::string& part) {
-    if (text.find(part) != std::string::npos) return testing::AssertionSuccess();
+    if (text.contains(part)) return testing::AssertionSuccess();
     return testing::AssertionFailure() << "\"" << part << "\" is not in:\n" << text;
 }
 

@@ -30,9 +30,9 @@ TEST(AclBootstrap, gives_one_global_management_token_in_nomads_shape) {
               "ExpirationTime CreateIndex ModifyIndex");
     EXPECT_TRUE(Uuid::from_text(token.text("SecretID")));
     EXPECT_TRUE(token.body.starts_with(R"({"ExpirationTTL":"",)"));
-    EXPECT_NE(token.body.find(R"("Name":"Bootstrap Token","Type":"management","Policies":null,)"
-                              R"("Roles":null,"Global":true)"),
-              std::string::npos);
+    EXPECT_TRUE(
+        token.body.contains(R"("Name":"Bootstrap Token","Type":"management","Policies":null,)"
+                            R"("Roles":null,"Global":true)"));
     EXPECT_EQ(printed(token.json, "ExpirationTime"), "null");
     EXPECT_EQ(printed(token.json, "CreateIndex"), token.index);
     EXPECT_EQ(agent.send("POST", "/v1/acl/bootstrap").line(),
@@ -208,12 +208,12 @@ TEST(AclTokens, a_token_reads_the_same_as_it_was_made_and_lists_hide_its_secret)
     EXPECT_EQ(member_names(cli::elements(list.json)[0]),
               "AccessorID Name Type Policies Roles Global Hash CreateTime ExpirationTime "
               "CreateIndex ModifyIndex");
-    EXPECT_EQ(list.body.find(made.text("SecretID")), std::string::npos);
+    EXPECT_FALSE(list.body.contains(made.text("SecretID")));
     EXPECT_EQ(cli::elements(agent.must("GET", "/v1/acl/tokens?global=true").json).size(), 1U);
     EXPECT_EQ(cli::elements(agent.must("GET", "/v1/acl/tokens?per_page=2").json).size(), 2U);
     const std::string guess = percent_encoded("SecretID == \"" + made.text("SecretID") + "\"");
-    EXPECT_EQ(agent.send("GET", "/v1/acl/tokens?filter=" + guess).body.find("AccessorID\":"),
-              std::string::npos);
+    EXPECT_FALSE(
+        agent.send("GET", "/v1/acl/tokens?filter=" + guess).body.contains("AccessorID\":"));
 }
 
 TEST(AclTokens, an_update_cannot_change_immutable_fields) {
@@ -331,11 +331,11 @@ TEST(AclRoles, a_token_follows_the_rename_and_deletion_of_its_role) {
     EXPECT_EQ(list_jobs().status, 200U);
 
     // The agent caches this list, and must not serve the cached copy after the role has changed.
-    EXPECT_NE(agent.must("GET", "/v1/acl/tokens").body.find("staff"), std::string::npos);
+    EXPECT_TRUE(agent.must("GET", "/v1/acl/tokens").body.contains("staff"));
     schema::JsonValue renamed = role.json;
     renamed.set("Name", "crew");
     EXPECT_EQ(agent.must("PUT", path, schema::print_json(renamed)).text("ID"), role.text("ID"));
-    EXPECT_NE(agent.must("GET", "/v1/acl/tokens").body.find("crew"), std::string::npos);
+    EXPECT_TRUE(agent.must("GET", "/v1/acl/tokens").body.contains("crew"));
     EXPECT_EQ(list_jobs().status, 200U);
 
     agent.must("DELETE", path);

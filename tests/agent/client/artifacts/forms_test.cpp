@@ -71,7 +71,7 @@ std::string text_of(const fs::path& file) {
 }
 
 testing::AssertionResult has(const std::string& text, const std::string& part) {
-    if (text.find(part) != std::string::npos) return testing::AssertionSuccess();
+    if (text.contains(part)) return testing::AssertionSuccess();
     return testing::AssertionFailure() << text;
 }
 

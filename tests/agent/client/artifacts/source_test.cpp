@@ -110,7 +110,7 @@ TEST(Source, errors_name_the_valid_forms) {
          }) {
         const auto source = parse_source(text, {});
         ASSERT_FALSE(source) << text;
-        EXPECT_NE(source.error().message.find(part), std::string::npos)
+        EXPECT_TRUE(source.error().message.contains(part))
             << text << ": " << source.error().message;
     }
 }

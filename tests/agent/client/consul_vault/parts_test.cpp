@@ -50,7 +50,7 @@ TEST(Clusters, BlocksAreMergedByNameAndIgnoredKeysGetAWarning) {
     ASSERT_EQ(all->vault.size(), 1U);
     EXPECT_EQ(all->vault.at("default").endpoint.address, "http://v");
     ASSERT_EQ(config.warnings.size(), 1U);
-    EXPECT_NE(config.warnings[0].find("consul.allow_unauthenticated"), std::string::npos);
+    EXPECT_TRUE(config.warnings[0].contains("consul.allow_unauthenticated"));
 }
 
 TEST(Clusters, AnAddressMayBeATemplateThatGivesOneHost) {
@@ -61,9 +61,8 @@ TEST(Clusters, AnAddressMayBeATemplateThatGivesOneHost) {
         return all ? all->consul.at("default").endpoint.address : all.error().message;
     };
     EXPECT_EQ(address_of("127.0.0.1/32"), "http://127.0.0.1:8500");
-    EXPECT_NE(address_of("240.0.0.1/32").find("no address of this machine"), std::string::npos);
-    EXPECT_NE(error_of(R"(consul { address = "{{ GetNothing }}:1" })").find("GetNothing"),
-              std::string::npos);
+    EXPECT_TRUE(address_of("240.0.0.1/32").contains("no address of this machine"));
+    EXPECT_TRUE(error_of(R"(consul { address = "{{ GetNothing }}:1" })").contains("GetNothing"));
 }
 
 TEST(Clusters, MaxStaleIsKeptOverFilesAndIsTenYearsByDefault) {
@@ -82,7 +81,7 @@ TEST(Clusters, MistakesAreRefusedByName) {
              {R"(consul { address = "http://u:p@a" })", "must not hold a user"},
              {R"(consul { cert_file = "a" })", "both cert_file and key_file"},
              {"vault {\n default_identity { ttl = \"1h\" }\n}", "aud is missing"}}) {
-        EXPECT_NE(error_of(text).find(part), std::string::npos) << error_of(text);
+        EXPECT_TRUE(error_of(text).contains(part)) << error_of(text);
     }
 }
 

@@ -271,8 +271,8 @@ TEST_F(NetworksOnMachine, mode_none_has_only_a_loopback) {
         ASSERT_TRUE(made) << made.error().message;
         EXPECT_EQ(made->address, "");
         const std::string links = printed("ip netns exec " + first + " ip -o link");
-        EXPECT_NE(links.find("lo: <LOOPBACK,UP"), std::string::npos) << links;
-        EXPECT_EQ(links.find("eth0"), std::string::npos) << links;
+        EXPECT_TRUE(links.contains("lo: <LOOPBACK,UP")) << links;
+        EXPECT_FALSE(links.contains("eth0")) << links;
         EXPECT_TRUE(agent().end(first));
         expect_nothing_left();
     });

@@ -73,7 +73,7 @@ TEST_F(SafePaths, no_link_is_followed_when_writing_and_none_out_of_the_folder_wh
     EXPECT_EQ(fs::status(local / "file").permissions(), fs::perms{0640});
     const auto read = read_safe_path(*find("local/dir/secret"));
     ASSERT_FALSE(read);
-    EXPECT_NE(read.error().message.find("a link out of"), std::string::npos);
+    EXPECT_TRUE(read.error().message.contains("a link out of"));
     ASSERT_EQ(::mkfifo((local / "pipe").c_str(), 0600), 0);
     EXPECT_FALSE(read_safe_path(*find("local/pipe")));
 }

@@ -34,7 +34,7 @@ TEST(MethodSecrets, DecryptOnlyInTheirOwnMethodAndField) {
     const KeySet keys = with_only(generate_root_key(with_eddsa, {}).value());
     schema::AclAuthMethod method = method_with_secrets();
     ASSERT_TRUE(seal_secrets(keys, method));
-    EXPECT_EQ(method.SerializeAsString().find("marked"), std::string::npos);
+    EXPECT_FALSE(method.SerializeAsString().contains("marked"));
     EXPECT_FALSE(control::has_plain_secrets(method));
 
     std::vector<schema::AclAuthMethod> wrong(2, method);

@@ -31,7 +31,7 @@ TEST(VariableEncryption, DetectsTamperingAndAChangedPath) {
     variable.set_path("a");
     variable.add_items()->set_value("marked");
     ASSERT_TRUE(seal_items(keys, variable));
-    EXPECT_EQ(variable.SerializeAsString().find("marked"), std::string::npos);
+    EXPECT_FALSE(variable.SerializeAsString().contains("marked"));
 
     std::vector<schema::Variable> wrong(4, variable);
     wrong[0].set_path("b");

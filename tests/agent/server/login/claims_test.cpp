@@ -48,7 +48,7 @@ TEST(Jwt, each_algorithm_works_with_its_kind_of_key_and_no_other) {
         for (const char* algorithm : {"RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256",
                                       "ES384", "ES512", "EdDSA", "HS256", "none"}) {
             const auto text = jwt::sign(key, algorithm, {}, json_of("{}"));
-            ASSERT_EQ(text.has_value(), fitting.find(algorithm) != std::string::npos) << algorithm;
+            ASSERT_EQ(text.has_value(), fitting.contains(algorithm)) << algorithm;
             if (!text) continue;
             const jwt::Token token = jwt::read(*text).value();
             EXPECT_TRUE(jwt::is_signed_by(token, jwt::key_from_jwk(jwt::jwk_of(key)).value()));
@@ -178,7 +178,7 @@ TEST(Bindings, a_rule_that_names_an_unmapped_claim_is_skipped_with_a_warning) {
     const acl::Bindings bindings = bound_by(R"(value.tema != "guests")", "admin");
     EXPECT_TRUE(bindings.roles.empty());
     ASSERT_EQ(bindings.warnings.size(), 1U);
-    EXPECT_NE(bindings.warnings[0].find("value.tema"), std::string::npos);
+    EXPECT_TRUE(bindings.warnings[0].contains("value.tema"));
 }
 
 TEST(Bindings, a_tokens_name_is_printable_and_cut_between_characters) {

@@ -10,7 +10,7 @@ namespace drover::agent::login {
 
 inline testing::AssertionResult says(const io::HttpResponse& response, unsigned status,
                                      const std::string& part) {
-    if (response.status == status && response.body.find(part) != std::string::npos)
+    if (response.status == status && response.body.contains(part))
         return testing::AssertionSuccess();
     return testing::AssertionFailure() << response.status << " " << response.body;
 }
@@ -39,7 +39,7 @@ public:
     io::HttpResponse send(const std::string& method, const std::string& path,
                           const std::string& body = {}, const std::string& token = root) {
         io::HttpResponse response = agent_.send(method, "/v1/acl/" + path, body, token);
-        EXPECT_EQ(response.body.find(FakeOidcProvider::secret), std::string::npos) << path;
+        EXPECT_FALSE(response.body.contains(FakeOidcProvider::secret)) << path;
         return response;
     }
     io::HttpResponse put(const std::string& path, const JsonValue& body,

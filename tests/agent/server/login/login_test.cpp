@@ -170,11 +170,11 @@ TEST_F(Login, oidc_takes_groups_from_the_user_info_and_logs_no_secret) {
     EXPECT_EQ(value_in(query_of(url), "scope"), "openid groups");
     ASSERT_TRUE(says(first, 200, R"("Name":"unsigned")")) << "the user info's claim wins";
     EXPECT_TRUE(says(again, 401, "invalid_grant"));
-    EXPECT_NE(logged.find(text_member(json_of(first.body), "AccessorID")), std::string::npos);
+    EXPECT_TRUE(logged.contains(text_member(json_of(first.body), "AccessorID")));
     for (const std::string& secret :
          {std::string{FakeOidcProvider::secret}, text_member(json_of(first.body), "SecretID"),
           text_member(request, "ClientNonce")}) {
-        EXPECT_EQ(logged.find(secret), std::string::npos) << logged;
+        EXPECT_FALSE(logged.contains(secret)) << logged;
     }
 
     server.must_put("auth-method", oidc_method(provider, {{"OIDCDisableUserInfo", true}}));
@@ -223,7 +223,7 @@ TEST_F(Login, doubtful_settings_that_nomad_accepts_cause_a_warning) {
     use(method);
     const std::string warnings = text_member(server.must_put("auth-method", method), "Warnings");
     for (const char* part : {"value.login", "rsa256", "maps two claims"})
-        EXPECT_NE(warnings.find(part), std::string::npos) << warnings;
+        EXPECT_TRUE(warnings.contains(part)) << warnings;
     EXPECT_TRUE(says(complete(begin()), 200, R"("Name":"idp")"));
 }
 
@@ -272,7 +272,7 @@ TEST_F(Login, the_steps_of_oidc_with_pkce_may_reach_different_servers) {
     use(method);
     JsonValue request = begin();
     EXPECT_EQ(value_in(query_of(url), "code_challenge_method"), "S256");
-    EXPECT_EQ(url.find(text_member(request, "ClientNonce")), std::string::npos);
+    EXPECT_FALSE(url.contains(text_member(request, "ClientNonce")));
 
     LoginServer other;
     other.must_put("auth-method", method);
@@ -294,7 +294,7 @@ TEST_F(Login, the_steps_of_oidc_with_pkce_may_reach_different_servers) {
                        text_member(request, "State"), text_member(request, "Code")},
                       {}, io::wall_now() + std::chrono::minutes{11});
     ASSERT_FALSE(late);
-    EXPECT_NE(late.error().message.find("10 minutes"), std::string::npos);
+    EXPECT_TRUE(late.error().message.contains("10 minutes"));
 }
 
 TEST_F(Login, a_client_assertion_stands_in_for_the_secret) {

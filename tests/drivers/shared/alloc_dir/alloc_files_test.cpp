@@ -91,7 +91,7 @@ TEST_F(AllocFiles, ways_out_of_the_allocation_are_refused_by_name) {
     for (const Row& row : rows) {
         const auto read = content(row.path);
         ASSERT_FALSE(read) << row.path << " gave " << *read;
-        EXPECT_NE(read.error().message.find(row.told), std::string::npos) << read.error().message;
+        EXPECT_TRUE(read.error().message.contains(row.told)) << read.error().message;
         EXPECT_EQ(read.error().code, row.code) << row.path;
     }
     EXPECT_EQ(content(std::string{"web/local/app.conf\0/x", 20}).error().code,
@@ -113,7 +113,7 @@ TEST_F(AllocFiles, special_files_are_described_and_not_opened) {
     EXPECT_EQ(file->info()->mode, "prw-------");
     const auto reader = file->read({});
     ASSERT_FALSE(reader);
-    EXPECT_NE(reader.error().message.find("not a regular file"), std::string::npos);
+    EXPECT_TRUE(reader.error().message.contains("not a regular file"));
     // A non-blocking open for writing would succeed if the FIFO had been opened for reading.
     EXPECT_LT(::open(pipe.c_str(), O_WRONLY | O_NONBLOCK), 0);
 }

@@ -61,11 +61,11 @@ TEST_F(AllocExecTest, inherits_the_tasks_environment_and_not_the_agents) {
     start();
     const std::string output =
         run("env; pwd; ls /proc/self/fd; sed -n 's/^Cap//p' /proc/self/status");
-    EXPECT_NE(output.find("FLAVOUR=sour\n"), std::string::npos) << output;
-    EXPECT_NE(output.find("\n" + task_.spec.task_dir + "\n"), std::string::npos) << output;
-    EXPECT_EQ(output.find("AGENT_SECRET"), std::string::npos) << output;
-    EXPECT_NE(output.find("\n0\n1\n2\n3\n"), std::string::npos) << output;
-    EXPECT_EQ(output.find("\n4\n"), std::string::npos) << "3 is the listing itself:\n" << output;
+    EXPECT_TRUE(output.contains("FLAVOUR=sour\n")) << output;
+    EXPECT_TRUE(output.contains("\n" + task_.spec.task_dir + "\n")) << output;
+    EXPECT_FALSE(output.contains("AGENT_SECRET")) << output;
+    EXPECT_TRUE(output.contains("\n0\n1\n2\n3\n")) << output;
+    EXPECT_FALSE(output.contains("\n4\n")) << "3 is the listing itself:\n" << output;
 }
 
 TEST_F(AllocExecTest, gets_the_environment_that_the_tasks_process_has_dropped) {

@@ -165,8 +165,7 @@ TEST(CgroupMissing, HardLimitsAreRejectedWithoutCgroups) {
         task.spec.limits.cpu_mhz = 100;
         const auto started = driver.start(task.spec, ExitCatcher{}.callback());
         ASSERT_FALSE(started.has_value()) << key;
-        EXPECT_NE(started.error().message.find("control group"), std::string::npos)
-            << started.error().message;
+        EXPECT_TRUE(started.error().message.contains("control group")) << started.error().message;
     }
 }
 

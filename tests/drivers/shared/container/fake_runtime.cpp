@@ -76,7 +76,7 @@ void FakeRuntime::serve(int connection) {
         if (got > 0) bytes.append(part.data(), static_cast<std::size_t>(got));
         return got > 0;
     };
-    while (bytes.find("\r\n\r\n") == std::string::npos && receive()) {
+    while (!bytes.contains("\r\n\r\n") && receive()) {
     }
     const auto head_end = std::min(bytes.find("\r\n\r\n"), bytes.size());
     Request request;
@@ -186,12 +186,12 @@ bool FakeRuntime::has_ended(const std::string& name) {
 }
 
 void FakeRuntime::show_output(const std::string& name, const Request& request, Reply& reply) {
-    const bool follow = request.query.find("follow=1") != std::string::npos;
+    const bool follow = request.query.contains("follow=1");
     const std::string since = request.query.substr(request.query.find("since=") + 6);
     const std::int64_t begin = std::atoll(since.c_str()) * 1'000'000'000;
     reply.begin(200);
     const std::size_t lines = find(name)->output.size();
-    const bool is_tail = request.query.find("tail=1000") != std::string::npos && lines > 1000;
+    const bool is_tail = request.query.contains("tail=1000") && lines > 1000;
     for (std::size_t next = is_tail ? lines - 1000 : 0; const Container* container = find(name);
          ++next) {
         if (next == container->output.size()) {
@@ -270,8 +270,7 @@ int FakeRuntime::count(const std::string& method, const std::string& path_part) 
     const std::lock_guard lock{mutex_};
     return static_cast<int>(
         std::count_if(requests_.begin(), requests_.end(), [&](const std::string& request) {
-            return request.starts_with(method + " ") &&
-                   request.find(path_part) != std::string::npos;
+            return request.starts_with(method + " ") && request.contains(path_part);
         }));
 }
 

@@ -104,7 +104,7 @@ TEST_F(Images, a_pull_that_stands_still_or_takes_too_long_is_given_up) {
     auto started = driver({{"image_pull_timeout", "200ms"}})->start(task.spec, {});
     ASSERT_FALSE(started.has_value());
     EXPECT_TRUE(is_recoverable(started.error()));
-    EXPECT_NE(started.error().message.find("image_pull_timeout"), std::string::npos);
+    EXPECT_TRUE(started.error().message.contains("image_pull_timeout"));
 
     engine.on_pull = [&](const FakeRuntime::Request&, FakeRuntime::Reply& reply) {
         reply.begin(200);
@@ -112,7 +112,7 @@ TEST_F(Images, a_pull_that_stands_still_or_takes_too_long_is_given_up) {
     };
     started = driver({{"pull_activity_timeout", "100ms"}})->start(task.spec, {});
     ASSERT_FALSE(started.has_value());
-    EXPECT_NE(started.error().message.find("pull_activity_timeout"), std::string::npos);
+    EXPECT_TRUE(started.error().message.contains("pull_activity_timeout"));
 }
 
 TEST_F(Images, a_load_is_canceled_with_its_task) {
@@ -184,7 +184,7 @@ TEST_F(Images, podman_takes_any_certificate_where_the_task_says_so) {
     Podman podman{*podman_options_of({{"socket_path", socket}})};
     const auto started = podman.start(task.spec, {});
     ASSERT_TRUE(started.has_value()) << started.error().message;
-    EXPECT_NE(last_pull.query.find("tlsVerify=false"), std::string::npos) << last_pull.query;
+    EXPECT_TRUE(last_pull.query.contains("tlsVerify=false")) << last_pull.query;
 }
 
 TEST_F(Images, are_garbage_collected_only_if_the_agent_pulled_them) {

@@ -272,7 +272,7 @@ TEST_F(ContainerLife, a_container_that_somebody_removed_is_a_failure) {
     const auto started = docker->start(task.spec, exits.callback());
     ASSERT_TRUE(started.has_value());
     EXPECT_TRUE(driver()->destroy(started->handle).has_value());
-    EXPECT_NE(exits.wait().error.find("removed"), std::string::npos);
+    EXPECT_TRUE(exits.wait().error.contains("removed"));
     docker = driver();
     EXPECT_EQ(docker->recover(started->handle, exits.callback())->state, Recovered::State::gone);
 }
@@ -308,7 +308,7 @@ TEST_F(ContainerLife, a_response_that_is_not_json_is_an_error) {
     engine.answer_with("/containers/create", 201, "<html>");
     const auto started = driver()->start(task.spec, {});
     ASSERT_FALSE(started.has_value());
-    EXPECT_NE(started.error().message.find("is not JSON"), std::string::npos);
+    EXPECT_TRUE(started.error().message.contains("is not JSON"));
 }
 
 TEST_F(ContainerLife, a_runtime_that_starts_late_is_detected) {

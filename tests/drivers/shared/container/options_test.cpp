@@ -136,8 +136,7 @@ TEST(ContainerOptions, that_weaken_isolation_need_a_plugin_option) {
         const auto refused = order_of(row.config);
         if (*row.refusal != '\0') {
             ASSERT_FALSE(refused.has_value()) << row.refusal;
-            EXPECT_NE(refused.error().message.find(row.refusal), std::string::npos)
-                << refused.error().message;
+            EXPECT_TRUE(refused.error().message.contains(row.refusal)) << refused.error().message;
         }
         const auto allowed = order_of(row.config, row.plugin);
         EXPECT_TRUE(allowed.has_value()) << allowed.error().message;
@@ -164,8 +163,7 @@ TEST(ContainerOptions, that_are_forbidden_or_invalid_are_named_in_the_error) {
     for (const auto& [config, refusal] : rows) {
         const auto refused = order_of(config, everything);
         ASSERT_FALSE(refused.has_value()) << refusal;
-        EXPECT_NE(refused.error().message.find(refusal), std::string::npos)
-            << refused.error().message;
+        EXPECT_TRUE(refused.error().message.contains(refusal)) << refused.error().message;
     }
 }
 

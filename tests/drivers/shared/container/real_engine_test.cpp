@@ -91,10 +91,10 @@ TEST_P(RealContainers, go_on_without_the_agent) {
         "trap 'echo bye; exit 3' TERM; i=0; while true; do i=$((i+1)); echo $i; usleep 1000; done");
     const auto running = driver->start(one->spec, exits.callback());
     ASSERT_TRUE(running.has_value()) << running.error().message;
-    EXPECT_TRUE(eventually([&] { return one->output().find("\n50\n") != std::string::npos; }));
+    EXPECT_TRUE(eventually([&] { return one->output().contains("\n50\n"); }));
     driver = engines()[GetParam()]->driver();
     EXPECT_EQ(driver->recover(running->handle, exits.callback())->state, Recovered::State::running);
-    EXPECT_TRUE(eventually([&] { return one->output().find("\n200\n") != std::string::npos; }));
+    EXPECT_TRUE(eventually([&] { return one->output().contains("\n200\n"); }));
     EXPECT_TRUE(driver->stop(running->handle, "", patience).has_value());
     EXPECT_EQ(exits.wait().exit_code, 3);
     const std::string output = one->output();
@@ -124,7 +124,7 @@ TEST_P(RealContainers, do_not_start_without_the_source_of_a_bind_mount) {
             Config{{"type", "bind"}, {"source", missing}, {"target", "/data"}, {"readonly", true}};
         const auto started = driver->start(one->spec, {});
         ASSERT_FALSE(started.has_value()) << missing;
-        EXPECT_NE(started.error().message.find(missing), std::string::npos);
+        EXPECT_TRUE(started.error().message.contains(missing));
     }
     EXPECT_NE(::access(source.c_str(), F_OK), 0);
     ASSERT_TRUE(make_directories(source));
@@ -198,7 +198,7 @@ TEST_P(RealContainers, support_alloc_exec) {
     (*session)->resize(33, 99);
     (*session)->write("\n");
     EXPECT_TRUE(shown.end());
-    EXPECT_NE(shown.output().find("33 99"), std::string::npos) << shown.output();
+    EXPECT_TRUE(shown.output().contains("33 99")) << shown.output();
 }
 
 TEST_P(RealContainers, join_the_network_of_their_allocation) {

@@ -106,7 +106,7 @@ TEST_F(Stopping, a_child_in_a_session_of_its_own_goes_with_a_killed_executor) {
     ASSERT_TRUE(sibling.is_ready());
     const auto started = begin(task);
     signal_process(*task.run().executor(), SIGKILL);
-    EXPECT_NE(catcher_.wait().error.find("the executor was killed"), std::string::npos);
+    EXPECT_TRUE(catcher_.wait().error.contains("the executor was killed"));
     const auto left = survivors_of(task.spec.alloc_id);
     // The sibling's short sleeps may have exited since they were listed.
     EXPECT_TRUE(std::ranges::none_of(left, [&](pid_t one) {

@@ -36,7 +36,7 @@ TEST(RunToEnd, does_not_wait_for_a_process_that_the_program_leaves_behind) {
 TEST(RunToEnd, kills_a_program_that_never_ends_and_names_one_that_is_missing) {
     EXPECT_EQ(run_shell("yes", std::chrono::milliseconds{50}).error().code, Errc::timed_out);
     const auto missing = run_to_end({"drover-no-such-program"}, "", {}, std::chrono::minutes{1});
-    EXPECT_NE(missing.error().message.find("drover-no-such-program"), std::string::npos);
+    EXPECT_TRUE(missing.error().message.contains("drover-no-such-program"));
 }
 
 }  // namespace

@@ -128,7 +128,7 @@ TEST_F(Conventions, status_codes_and_error_texts_are_what_clients_expect) {
     EXPECT_EQ(send("GET", "/v1/jobs?region=mars").status, 500U);
     EXPECT_NE(text(put("/v1/agent/force-leave?node=nope"), {"Warning"}), "");
     EXPECT_EQ(header(send("GET", "/?a=b"), "Location"), "/ui/?a=b");
-    EXPECT_NE(send("GET", "/ui/jobs").body.find("<title>Drover</title>"), std::string::npos);
+    EXPECT_TRUE(send("GET", "/ui/jobs").body.contains("<title>Drover</title>"));
     const RawConnection exec{port(), "GET " + of_client +
                                          "/exec?command=%5B%22ls%22%5D HTTP/1.1\r\nHost: a\r\n"
                                          "Upgrade: websocket\r\nConnection: Upgrade\r\n"
@@ -171,7 +171,7 @@ TEST_F(Conventions, only_the_web_interface_gets_evaluations_without_an_empty_nod
     const auto has_node_id = [&](const std::string& target, const io::HttpFields& headers) {
         const auto response = send("GET", target, "", headers);
         EXPECT_EQ(response.status, 200U) << target;
-        return response.body.find(R"("NodeID":"")") != std::string::npos;
+        return response.body.contains(R"("NodeID":"")");
     };
     for (const std::string& target : std::vector<std::string>{
              "/v1/evaluations", "/v1/job/web/evaluations", one, one + "?related=true"}) {

@@ -76,12 +76,11 @@ TEST_F(PoisonedData, fsck_and_inspect_name_the_records_that_need_repair) {
     EXPECT_EQ(tools.offline({"operator", "fsck", root / "server/data"}, server), 1);
     for (const char* part : {"deregister_job.job_id is not valid UTF-8 (byte 0xE9 at offset 3)",
                              "change_variable.variable.path", "is nested deeper than 100"})
-        EXPECT_NE(server.find(part), std::string::npos) << server;
+        EXPECT_TRUE(server.contains(part)) << server;
     EXPECT_EQ(tools.offline({"operator", "fsck", root / "node/data"}, node), 1);
-    EXPECT_NE(node.find("/task/t\": state.events["), std::string::npos) << node;
+    EXPECT_TRUE(node.contains("/task/t\": state.events[")) << node;
     EXPECT_EQ(tools.offline({"operator", "snapshot", "inspect", snapshot()}, inspected), 0);
-    EXPECT_NE(inspected.find("version_tag.name is not valid UTF-8"), std::string::npos)
-        << inspected;
+    EXPECT_TRUE(inspected.contains("version_tag.name is not valid UTF-8")) << inspected;
 }
 
 TEST_F(PoisonedData, the_server_and_the_node_open_and_run) {
@@ -95,7 +94,7 @@ TEST_F(PoisonedData, the_server_and_the_node_open_and_run) {
     EXPECT_TRUE(node.runs());
     const std::string output =
         server.cli({"operator", "snapshot", "save", root / "new.snapshot"}, 0, 3);
-    EXPECT_EQ(output.find("UTF-8"), std::string::npos) << output;
+    EXPECT_FALSE(output.contains("UTF-8")) << output;
 }
 
 TEST_F(PoisonedData, the_snapshot_is_restored_and_survives_a_restart) {

@@ -69,7 +69,7 @@ TEST(Audit, an_agent_logs_who_did_what_and_refuses_requests_while_it_cannot) {
     EXPECT_TRUE(text(refused, {"response", "error"}).starts_with("Permission denied: this needs"));
     const std::string whole = content_of(file);
     for (const std::string& part : std::vector<std::string>{token.secret, "planted", "health"})
-        EXPECT_EQ(whole.find(part), std::string::npos) << part;
+        EXPECT_FALSE(whole.contains(part)) << part;
     std::istringstream lines{whole};
     std::size_t count = 0;
     for (std::string line; std::getline(lines, line); ++count)

@@ -28,7 +28,7 @@ std::string status_at(const RawConnection& request) {
 
 void expect_answer(const io::HttpResponse& response, unsigned status, const std::string& part) {
     EXPECT_EQ(response.status, status) << response.body.substr(0, 300);
-    EXPECT_NE(response.body.find(part), std::string::npos) << response.body.substr(0, 300);
+    EXPECT_TRUE(response.body.contains(part)) << response.body.substr(0, 300);
 }
 
 // Returns a job with two groups of count 0, so it never runs.

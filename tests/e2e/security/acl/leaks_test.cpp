@@ -168,7 +168,7 @@ TEST(Secrets, the_json_form_blanks_every_secret_field) {
         }
         const std::string json = schema::print_json(schema::to_json_value(*message));
         for (const std::string& spelling : spellings_of(mark))
-            EXPECT_EQ(json.find(spelling), std::string::npos) << json;
+            EXPECT_FALSE(json.contains(spelling)) << json;
     }
 }
 
@@ -285,7 +285,7 @@ protected:
         Names found;
         for (const auto& [name, mark] : marks) {
             for (const std::string& spelling : spellings_of(mark)) {
-                if (output.find(spelling) != std::string::npos) found.insert(name);
+                if (output.contains(spelling)) found.insert(name);
             }
         }
         return found;
@@ -354,10 +354,10 @@ protected:
         (void)client->stream("GET", "/v1/event/stream?index=1&namespace=*", "",
                              [&](std::string_view chunk) {
                                  events += chunk;
-                                 return events.find("the-last-event") == std::string::npos;
+                                 return !events.contains("the-last-event");
                              });
         for (const char* topic : {"ACLToken", "ACLAuthMethod", "Node", "Allocation"})
-            EXPECT_NE(events.find(R"("Topic":")" + std::string{topic} + '"'), std::string::npos);
+            EXPECT_TRUE(events.contains(R"("Topic":")" + std::string{topic} + '"'));
         EXPECT_EQ(marks_in(events), Names{});
     }
 
@@ -513,15 +513,14 @@ protected:
             }
         }
         const fs::path data = cluster->server().directory() / "data";
-        EXPECT_NE(type({"operator", "raft", "logs", data}, false).find("some/path"),
-                  std::string::npos);
+        EXPECT_TRUE(type({"operator", "raft", "logs", data}, false).contains("some/path"));
         type({"operator", "fsck", data}, false);
         std::string stored;
         for (const auto& file : fs::recursive_directory_iterator{data}) {
             if (file.is_regular_file() && file.path().filename() != "serf.keyring")
                 stored += content_of(file.path());
         }
-        EXPECT_NE(stored.find("some/path"), std::string::npos);
+        EXPECT_TRUE(stored.contains("some/path"));
         expect_only_state_in(stored, "the server's data_dir");
     }
 

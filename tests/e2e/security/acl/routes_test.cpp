@@ -278,7 +278,7 @@ void expect_guarded(const Machine& agent, const BadCaller& caller, const WalkedR
     } else if (route.open == Open::to_all ||
                (route.open == Open::to_valid_tokens && caller.is_known)) {
         EXPECT_EQ(response.status, 200U);
-        EXPECT_EQ(response.body.find("\"web\""), std::string::npos);
+        EXPECT_FALSE(response.body.contains("\"web\""));
     } else {
         EXPECT_EQ(response.status, 403U);
         if (caller.is_jwt) return;
@@ -427,7 +427,7 @@ TEST(Routes, commands_skip_lookups_that_their_token_does_not_allow) {
     EXPECT_EQ(command(R"("submit-job")", {"job", "stop", "brief"}), 0) << output;
     EXPECT_EQ(at(cluster.get("/v1/job/brief"), {"Stop"}), Json{true});
     EXPECT_EQ(command(R"("read-logs")", {"alloc", "logs", cluster.allocation, "main"}), 0);
-    EXPECT_NE(output.find("hello"), std::string::npos) << output;
+    EXPECT_TRUE(output.contains("hello")) << output;
     EXPECT_EQ(command(R"("read-logs")", {"job", "stop", "web"}), 1) << output;
 }
 

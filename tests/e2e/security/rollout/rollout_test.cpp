@@ -125,7 +125,7 @@ TEST_F(SecurityRollout, an_unfinalized_upgrade_has_no_tokens_and_can_be_rolled_b
     std::string output;
     EXPECT_TRUE(eventually([&] {
         return agents[0].command({"acl", "bootstrap"}, output) == 1 &&
-               output.find("operator upgrade finalize") != std::string::npos;
+               output.contains("operator upgrade finalize");
     })) << output;
 
     for (std::size_t i = 0; i < servers; ++i) {

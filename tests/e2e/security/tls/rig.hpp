@@ -23,7 +23,7 @@ inline const std::string server_name = "server.global.nomad", node_name = "clien
 inline const std::string strict_rpc = "rpc = true\nverify_server_hostname = true\n";
 
 inline testing::AssertionResult says(const std::string& text, const std::string& part) {
-    if (text.find(part) != std::string::npos) return testing::AssertionSuccess();
+    if (text.contains(part)) return testing::AssertionSuccess();
     return testing::AssertionFailure() << "\"" << part << "\" is not in: " << text;
 }
 inline bool has_logged(const Machine& machine, const std::string& part) {

@@ -29,13 +29,13 @@ TEST(ClockSkew, is_reported_by_the_server_that_is_behind_until_it_ends) {
         cluster.run_for(5s);
         cluster.set_skew(ahead, 24h);
         cluster.run_for(3s);
-        EXPECT_NE(cluster.last_report(behind).find("is 24h0m0s ahead"), std::string::npos)
+        EXPECT_TRUE(cluster.last_report(behind).contains("is 24h0m0s ahead"))
             << cluster.last_report(behind);
         EXPECT_EQ(skew_gauge(cluster, behind), 86'400);
         EXPECT_EQ(skew_gauge(cluster, ahead), 0);
         cluster.set_skew(ahead, 0s);
         cluster.run_for(12s);
-        EXPECT_NE(cluster.last_report(behind).find("no longer ahead"), std::string::npos);
+        EXPECT_TRUE(cluster.last_report(behind).contains("no longer ahead"));
         EXPECT_EQ(skew_gauge(cluster, behind), 0);
     }
 }

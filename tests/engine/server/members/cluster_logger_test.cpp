@@ -123,7 +123,7 @@ TEST(ClusterLogger, a_server_that_never_finds_a_leader_says_so) {
     for (auto& [id, other] : server.sight.servers) other.heard = {};
     const Lines lines = server.wait(1h);
     ASSERT_EQ(lines.size(), 1U);
-    EXPECT_NE(lines[0].find("2 are needed, and 1 is in reach"), std::string::npos) << lines[0];
+    EXPECT_TRUE(lines[0].contains("2 are needed, and 1 is in reach")) << lines[0];
 }
 
 TEST(ClusterLogger, each_membership_change_is_logged_once) {

@@ -16,7 +16,7 @@ std::size_t voters(Cluster& cluster) {
 }
 
 bool says(Cluster& cluster, std::size_t server, const std::string& text) {
-    return cluster.last_report(server).find(text) != std::string::npos;
+    return cluster.last_report(server).contains(text);
 }
 
 TEST(DeadServers, a_smaller_group_survives_what_the_larger_could_not) {

@@ -52,7 +52,7 @@ TEST(Leaving, one_of_two_goes_and_the_other_still_leads_and_writes) {
         const std::size_t goes = leader_goes ? leader : 1 - leader;
         const auto response = cluster.call(goes, leave(goes));
         ASSERT_EQ(failure_of(response), std::nullopt) << response.failure().message();
-        EXPECT_NE(cluster.last_report(goes).find("comes back when it starts"), std::string::npos)
+        EXPECT_TRUE(cluster.last_report(goes).contains("comes back when it starts"))
             << cluster.last_report(goes);
         cluster.crash(goes);
         EXPECT_EQ(write(cluster, 1 - goes, "alone"), std::nullopt);
@@ -114,8 +114,7 @@ TEST(Leaving, below_its_level_a_server_stays_and_says_what_to_do) {
     EXPECT_EQ(failure_of(response), Errc::unsupported);
     EXPECT_FALSE(passed_on);
     for (const char* says : {"stays a member", "operator upgrade finalize"}) {
-        EXPECT_NE(cluster.last_report(goes).find(says), std::string::npos)
-            << cluster.last_report(goes);
+        EXPECT_TRUE(cluster.last_report(goes).contains(says)) << cluster.last_report(goes);
     }
     cluster.run_for(5s);
     EXPECT_TRUE(votes(cluster, goes));
@@ -134,7 +133,7 @@ TEST(Leaving, the_only_voter_stays) {
     Cluster cluster{{.servers = 1}};
     cluster.elect();
     EXPECT_EQ(failure_of(cluster.call(0, leave(0))), Errc::conflict);
-    EXPECT_NE(cluster.last_report(0).find("only voter"), std::string::npos);
+    EXPECT_TRUE(cluster.last_report(0).contains("only voter"));
     EXPECT_EQ(write(cluster, 0, "web"), std::nullopt);
 }
 
@@ -275,7 +274,7 @@ TEST(ForceLeave, a_running_server_cannot_be_pruned) {
     request.set_timeout_ns(std::chrono::nanoseconds{5s}.count());
     const auto response = cluster.call(leader, request);
     EXPECT_EQ(failure_of(response), Errc::conflict);
-    EXPECT_NE(response.failure().message().find("still runs"), std::string::npos);
+    EXPECT_TRUE(response.failure().message().contains("still runs"));
     EXPECT_TRUE(votes(cluster, (leader + 1) % 3));
 }
 

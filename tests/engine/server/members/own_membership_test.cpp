@@ -96,8 +96,8 @@ TEST(OwnMembership, the_reason_and_remedy_are_logged_once) {
         belonging.take_out(row.may_return, "by the entry at index 7");
         const auto line = belonging.take_log_line();
         ASSERT_TRUE(line);
-        EXPECT_NE(line->text.find(row.says), std::string::npos) << line->text;
-        EXPECT_NE(line->text.find("by the entry at index 7"), std::string::npos) << line->text;
+        EXPECT_TRUE(line->text.contains(row.says)) << line->text;
+        EXPECT_TRUE(line->text.contains("by the entry at index 7")) << line->text;
         EXPECT_FALSE(belonging.take_log_line());
     }
 }

@@ -99,7 +99,7 @@ TEST(Import, keeps_only_the_metadata_and_tables_that_placement_needs) {
     Scrubber scrubber;
     (void)scrubber.job(job);
     const auto imported = import_state(backup, scrubber);
-    EXPECT_EQ(state_file_bytes(*imported).find("PLANTED"), std::string::npos);
+    EXPECT_FALSE(state_file_bytes(*imported).contains("PLANTED"));
     ASSERT_EQ(imported->nodes[0]->meta_size(), 1);
     EXPECT_EQ(imported->nodes[0]->meta(0).value(), "a");
     EXPECT_EQ(imported->view.tables().of<state::Variables>().size(), 0U);

@@ -156,7 +156,7 @@ TEST(Downtime, a_cluster_that_starts_tasks_slowly_fails_the_comparison) {
     const std::string text = report_text(slower, false);
     for (const char* part : {"FAIL seed 7: web is short of instances for 40.", "6.0s to 26.",
                              "sim downtime 0.5.0 HEAD --seeds 7..7", "Not judged: "})
-        EXPECT_NE(text.find(part), std::string::npos) << part << " is not in\n" << text;
+        EXPECT_TRUE(text.contains(part)) << part << " is not in\n" << text;
     EXPECT_EQ(*report_json(slower).find("holds"), schema::JsonValue{false});
 }
 

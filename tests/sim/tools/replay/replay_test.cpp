@@ -101,7 +101,7 @@ TEST_F(Replay, each_changed_byte_names_its_step) {
 
 TEST_F(Replay, only_the_private_key_opens_a_recording) {
     record(2);
-    EXPECT_EQ(io::read_whole_file(file_, 1 << 20)->find("PLANTED"), std::string::npos);
+    EXPECT_FALSE(io::read_whole_file(file_, 1 << 20)->contains("PLANTED"));
     EXPECT_EQ(fs::status(file_).permissions(), fs::perms::owner_read | fs::perms::owner_write);
     EXPECT_FALSE(Reader::open(file_, generate_key_pair().private_pem));
     EXPECT_FALSE(Reader::open(file_, keys_.public_pem));

@@ -39,7 +39,7 @@ protected:
 
     [[nodiscard]] Names named_for(std::string_view words) const {
         for (const ChangedBehaviour& one : changed_behaviour(state_.view())) {
-            if (one.change.find(words) != std::string::npos) return one.names;
+            if (one.change.contains(words)) return one.names;
         }
         return {};
     }

@@ -112,9 +112,9 @@ TEST(UpgradeProof, a_renumbered_field_fails_the_first_row_in_both_directions) {
     std::ofstream{folder / "schema.protoset"} << earlier.SerializeAsString();
     for (const Proof& proof : {Proof{"0.2.9", "HEAD", {}, {}}, Proof{"HEAD", "0.2.9", {}, {}}}) {
         const std::string table = proof_as_markdown(proof, {compare_schemas(proof).value()});
-        EXPECT_NE(table.find("| safety | after upgrade-1: schema: drover.schema.JobDeregistration."
-                             "job_id had number 99 and has 2 |"),
-                  std::string::npos)
+        EXPECT_TRUE(
+            table.contains("| safety | after upgrade-1: schema: drover.schema.JobDeregistration."
+                           "job_id had number 99 and has 2 |"))
             << table;
     }
     std::filesystem::remove_all(folder);
@@ -135,11 +135,10 @@ TEST(UpgradeProof, a_failure_names_the_step_after_which_it_came) {
     const ProofRow row = row_of(cases->front(), report);
     EXPECT_EQ(row.step, "upgrade-2");
     const std::string table = proof_as_markdown(proof, {row});
-    EXPECT_NE(table.find("| safety | seed 2, after upgrade-2: digest: one \\| the other |\n"),
-              std::string::npos)
+    EXPECT_TRUE(table.contains("| safety | seed 2, after upgrade-2: digest: one \\| the other |\n"))
         << table;
-    EXPECT_NE(table.find("1 of 1 ways fail"), std::string::npos);
-    EXPECT_NE(proof_as_json(proof, {row}).find("\"after_step\": \"upgrade-2\""), std::string::npos);
+    EXPECT_TRUE(table.contains("1 of 1 ways fail"));
+    EXPECT_TRUE(proof_as_json(proof, {row}).contains("\"after_step\": \"upgrade-2\""));
 }
 
 }  // namespace

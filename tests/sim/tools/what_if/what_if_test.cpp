@@ -29,7 +29,7 @@ TEST(WhatIf, names_what_no_longer_fits) {
     const JobOutcome web = job_in(outcome, "web");
     EXPECT_EQ((std::tuple{web.before, web.running, web.blocked, web.recovers}),
               (std::tuple{3, 2, 1, false}));
-    EXPECT_NE(web.reason.find("distinct_hosts"), std::string::npos) << web.reason;
+    EXPECT_TRUE(web.reason.contains("distinct_hosts")) << web.reason;
     EXPECT_EQ(job_in(outcome, "agent").missing, 0) << "a system job needs no instance there";
 }
 
@@ -113,7 +113,7 @@ load:
     EXPECT_EQ((std::tuple{job.before, job.running, job.missing, job.stays_down}),
               (std::tuple{0, 0, 2, true}));
     EXPECT_TRUE(outcomes.front().survives()) << "the change has not taken it down";
-    EXPECT_NE(what_if_text(outcomes).find("The job sick has been down for"), std::string::npos);
+    EXPECT_TRUE(what_if_text(outcomes).contains("The job sick has been down for"));
     EXPECT_FALSE(job_in(outcomes.front(), "well").was_down());
 }
 
@@ -161,7 +161,7 @@ TEST(WhatIf, errors_name_the_value_and_the_remedy) {
              {{.survive = "rack"}, "datacenter or node"}}) {
         const auto result = ask_shop(question);
         ASSERT_FALSE(result) << text;
-        EXPECT_NE(result.error().message.find(text), std::string::npos) << result.error().message;
+        EXPECT_TRUE(result.error().message.contains(text)) << result.error().message;
     }
 }
 

@@ -35,7 +35,7 @@ void expect_released_file_passes(const std::string& text, const std::string& nam
     const auto scenario = read_scenario(text, name);
     ASSERT_TRUE(scenario) << scenario.error().message;
     // The quick form reads every file, and runs those about upgrades.
-    if (scenario->large || (!is_long_form() && name.find("upgrade") == std::string::npos)) return;
+    if (scenario->large || (!is_long_form() && !name.contains("upgrade"))) return;
     const RunReport report = run(*scenario, 1, nullptr);
     EXPECT_TRUE(report.as_expected) << name << ": " << report.check << ": " << report.message;
 }

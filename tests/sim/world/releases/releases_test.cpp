@@ -117,7 +117,7 @@ INSTANTIATE_TEST_SUITE_P(TodaysAndBuilt, OtherReleases, testing::ValuesIn(releas
 TEST(Releases, a_missing_engine_is_reported_with_a_remedy) {
     const auto missing = Releases::all().find("0.0.9");
     ASSERT_FALSE(missing);
-    EXPECT_NE(missing.error().message.find("make engine RELEASE=0.0.9"), std::string::npos);
+    EXPECT_TRUE(missing.error().message.contains("make engine RELEASE=0.0.9"));
 }
 
 TEST(Releases, each_release_has_its_highest_feature_level) {
