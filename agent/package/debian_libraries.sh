@@ -93,11 +93,11 @@ quietly() {
 }
 
 # compile FOLDER CMAKE_OPTION...: builds a static library with the options in the array `flags`, and installs it in `libdir` of the root.
-# Some of Debian's sources ask for policies that CMake 4 no longer has.
+# Debian's sources are older than C23, and some ask for policies that CMake 4 no longer has.
 compile() {
   quietly cmake -S "$1" -B "$1/built" -G Ninja --toolchain "$root/toolchain.cmake" -DCMAKE_BUILD_TYPE=None -DBUILD_SHARED_LIBS=OFF \
     -DCMAKE_{C,CXX}_COMPILER_LAUNCHER=ccache -DCMAKE_{C,CXX}_FLAGS="${flags[*]}" \
-    -DCMAKE_POLICY_VERSION_MINIMUM=3.10 -DCMAKE_INSTALL_PREFIX=/usr -DCMAKE_INSTALL_LIBDIR="$libdir" "${@:2}"
+    -DCMAKE_C_STANDARD=17 -DCMAKE_POLICY_VERSION_MINIMUM=3.10 -DCMAKE_INSTALL_PREFIX=/usr -DCMAKE_INSTALL_LIBDIR="$libdir" "${@:2}"
   DESTDIR=$root quietly cmake --build "$1/built" -j "$jobs" --target install
 }
 

@@ -1,4 +1,4 @@
-# Debian's CMake files for these packages name shared libraries, so find_package() gets the targets from here.
+# Debian's CMake files for these packages name shared libraries or this machine's folders, so find_package() gets the targets from here.
 function(drover_static_target target archive)
   add_library(${target} INTERFACE IMPORTED GLOBAL)
   target_compile_definitions(${target} INTERFACE ${ARGN})
@@ -6,6 +6,7 @@ function(drover_static_target target archive)
     target_link_libraries(${target} INTERFACE ${DROVER_ARCHIVES}/lib${archive}.a)
   endif()
 endfunction()
+drover_static_target(Boost::headers "")
 drover_static_target(CLI11::CLI11 "")
 drover_static_target(mimalloc mimalloc)
 drover_static_target(RocksDB::rocksdb-shared rocksdb)
@@ -14,7 +15,7 @@ drover_static_target(tl::expected "")
 drover_static_target(yaml-cpp yaml-cpp)
 
 macro(drover_provide_package method package)
-  if("${package}" MATCHES "^(CLI11|mimalloc|RocksDB|spdlog|tl-expected|yaml-cpp)$")
+  if("${package}" MATCHES "^(Boost|CLI11|mimalloc|RocksDB|spdlog|tl-expected|yaml-cpp)$")
     set(${package}_FOUND TRUE)
   endif()
 endmacro()
