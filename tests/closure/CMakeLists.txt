@@ -18,3 +18,7 @@ endforeach()
 add_test(NAME engine_symbols
          COMMAND ${CMAKE_COMMAND} -DNM=${CMAKE_NM} "-DARCHIVES=${archives}"
                  -P ${CMAKE_CURRENT_SOURCE_DIR}/symbols.cmake)
+
+add_library(boundary_as_cpp20 OBJECT boundary.cpp)
+target_link_libraries(boundary_as_cpp20 PRIVATE engine_server engine_client project_warnings)
+set_property(TARGET boundary_as_cpp20 PROPERTY CXX_STANDARD 20)
