@@ -75,11 +75,10 @@ set_property(TARGET PkgConfig::RE2 PROPERTY INTERFACE_COMPILE_OPTIONS)
 add_library(project_warnings INTERFACE)
 target_compile_options(project_warnings INTERFACE -Wall -Wextra -Wpedantic -Wconversion -Werror)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  # The first is a false alarm inside the standard library's own headers. TSan does not model stand-alone fences, which Asio uses.
-  target_compile_options(project_warnings INTERFACE -Wno-maybe-uninitialized -Wno-tsan)
-  if(CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)  # the cross compilers are wrong about std::string at -O2
-    target_compile_options(project_warnings INTERFACE -Wno-restrict -Wno-array-bounds -Wno-stringop-overflow -Wno-stringop-overread)
-  endif()
+  # These guess, and raise false alarms: in inlined code of libraries, and for any call that takes a temporary and returns a reference.
+  # TSan does not model stand-alone fences, which Asio uses.
+  target_compile_options(project_warnings INTERFACE -Wno-maybe-uninitialized -Wno-restrict -Wno-array-bounds -Wno-stringop-overflow
+                         -Wno-stringop-overread -Wno-dangling-reference -Wno-tsan)
 endif()
 
 # The engine is also a shared library (engine/host). One way of compiling serves both; calls inside a

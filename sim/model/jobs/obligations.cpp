@@ -299,8 +299,8 @@ Obligations obligations_of(const Host& host) {
     const std::string action = "end the drain of " + host.node->name();
     if (!host.has_stopping && std::ranges::all_of(host.live, leaves_last)) return {{action}};
     const WallTime deadline{host.node->drain_strategy().force_deadline()};
-    return deadline == WallTime{} ? Obligations{}
-                                  : Obligations{{action + " at its deadline", deadline}};
+    if (deadline == WallTime{}) return {};
+    return {{action + " at its deadline", deadline}};
 }
 
 bool has_free_budget(const Fleet& fleet, const JobRecords& records) {
