@@ -42,7 +42,7 @@ export class Tail {
   private split(data: Uint8Array): LogLine[] {
     const lines: LogLine[] = [];
     this.unfinished = new Uint8Array();
-    for (let at = 0; at < data.length; ) {
+    for (let at = 0; at < data.length;) {
       let part = data.subarray(at, at + LINE_BYTES_MAX);
       const newline = part.indexOf(NEWLINE);
       if (newline >= 0) part = part.subarray(0, newline + 1);
