@@ -10,12 +10,16 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
 # Debian 12 has only GCC 12 as a cross compiler for arm64 and Windows.
 if(NOT CMAKE_CROSSCOMPILING)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")  # clang and clang-tidy would take the standard library of Debian's GCC
+    execute_process(COMMAND g++ -print-libgcc-file-name OUTPUT_VARIABLE libgcc COMMAND_ERROR_IS_FATAL ANY)
+    cmake_path(GET libgcc PARENT_PATH gcc_folder)
+    string(APPEND CMAKE_CXX_FLAGS " --gcc-install-dir=${gcc_folder}")
+  endif()
   try_compile(DROVER_HAS_GCC_16 SOURCE_FROM_CONTENT version.cpp "#include <version>
     static_assert(_GLIBCXX_RELEASE >= 16);
     int main() {}" NO_CACHE)
   if(NOT DROVER_HAS_GCC_16)
-    message(FATAL_ERROR "${CMAKE_CXX_COMPILER} does not use the standard library of GCC 16 or later. Put that GCC's g++ first in "
-                        "the PATH. If clang finds an older GCC, add --gcc-install-dir to its configuration file.")
+    message(FATAL_ERROR "${CMAKE_CXX_COMPILER} does not use the standard library of GCC 16 or later. Put that GCC's g++ first in the PATH.")
   endif()
 endif()
 
