@@ -69,9 +69,10 @@ FileSource listing(drivers::FileListing entries) {
             if (!state->begun) text += '[';
             if (state->begun && info) text += ',';
             state->begun = true;
-            text += info ? info_json(std::move(*info)) : "]";
             state->over = !info;
+            if (info) text += info_json(std::move(*info));
         }
+        if (state->over) text += ']';
         return FileChunk{"", 0, std::move(text), ""};
     };
 }
