@@ -64,7 +64,7 @@ build: deps ## build the programs and the tests (PRESET=dev)
 
 .PHONY: demo
 demo: ## build, start an agent, run two jobs, simulate a scenario
-	@echo "The first build takes 7 to 11 minutes on two cores. The demo itself takes half a minute."
+	@echo "The first build takes 8 to 12 minutes on two cores. The demo itself takes half a minute."
 	@$(MAKE) --no-print-directory deps
 	$(COMPILE) drover sim
 	bash agent/demo/run $(BUILD)/bin
