@@ -13,7 +13,6 @@ namespace {
 
 namespace promised = model::access;
 
-constexpr std::size_t quoted_request_max = 500;
 constexpr std::uint32_t default_versions_kept = 6;
 
 class ExchangeCheck : Exchange {
@@ -37,10 +36,9 @@ private:
         shown.clear_request_id();
         shown.clear_authentication();
         const std::string who = response.caller().empty() ? "a user" : response.caller();
-        world_.fail(check, "at index " + std::to_string(last_.index()) + ", " +
-                               promised::kind_of(request) + " of " + who + " " + fault +
-                               "; the request was " +
-                               shown.ShortDebugString().substr(0, quoted_request_max));
+        world_.fail(check, "at index " + std::to_string(last_.index()) + ", the request \"" +
+                               promised::in_words(promised::kind_of(request)) + "\" of " + who +
+                               " " + fault + "\n  it had " + promised::in_words(shown));
     }
 
     // A scenario's operators send no credential, and may do everything.

@@ -16,10 +16,10 @@ constexpr std::size_t tracked_allocations_max = 32;
 constexpr std::array<CheckName, task_model::rule_count> check_of_rule{
     "stop-cause", "task-stop", "task-restart", "task-start", "task-due", "health", "data"};
 
-// The trace gets the task events, which tell the agent's side.
+// The trace gets the task events, which tell the agent's side, and the report the latest ones.
 void fail_allocation(World& world, CheckName check, const NodeProcess& node, const Uuid& id,
                      const std::string& text) {
-    std::string name;
+    std::string name, latest_events;
     for (const client::AllocationSummary& allocation : node.allocations()) {
         if (allocation.id != id) continue;
         name = " (" + allocation.name + ")";
@@ -31,9 +31,15 @@ void fail_allocation(World& world, CheckName check, const NodeProcess& node, con
                     world.now(), "task.event", node.number() + 1,
                     task.name + ", " + duration_text(age) + " ago: " + event.display_message());
             }
+            if (task.state->events().empty()) continue;
+            const schema::TaskEvent& latest = *task.state->events().rbegin();
+            latest_events +=
+                "\n  the agent says of task " + task.name + ": " + latest.type() +
+                (latest.display_message().empty() ? "" : ": " + latest.display_message());
         }
     }
-    world.fail(check, "allocation " + id.text() + name + " on " + node.name() + ": " + text);
+    world.fail(check, "allocation " + id.text() + name + " on " + node.name() + ": " + text +
+                          latest_events);
 }
 
 }  // namespace

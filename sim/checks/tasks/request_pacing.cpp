@@ -1,6 +1,7 @@
 #include "sim/checks/tasks/request_pacing.hpp"
 
 #include "engine/schema/request.pb.h"
+#include "sim/model/access/messages.hpp"
 #include "sim/world/world.hpp"
 
 namespace drover::sim {
@@ -31,8 +32,9 @@ void RequestPacing::judge(World& world, const NodeProcess& node, const AgentStep
         if (request == nullptr) continue;
         world.judge("pacing");
         if (const char* const fault = sent(*request, now))
-            world.fail("pacing", node.name() + " " + fault + ": " +
-                                     request->request->ShortDebugString().substr(0, 100));
+            world.fail("pacing",
+                       node.name() + " " + fault + ": " +
+                           model::access::in_words(model::access::kind_of(*request->request)));
     }
     if (now > std::max(heartbeat_due_, registration_due_))
         world.fail("pacing", node.name() + " is late with its heartbeat");

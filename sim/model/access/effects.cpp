@@ -15,7 +15,7 @@ std::string must_store(const CommittedWrite& write, std::string_view table, cons
     const Message* const stored = write.after.find(table, id, space);
     if (stored == nullptr ||
         !are_equal(*stored, object, "create_index modify_index create_time modify_time"))
-        return "did not store " + object.ShortDebugString();
+        return "did not store the object with " + in_words(object);
     const std::uint64_t created =
         old != nullptr ? number_in(*old, "create_index") : write.after.index();
     if (number_in(*stored, "create_index") != created ||
@@ -199,8 +199,9 @@ std::string other_change(const Store& before, const Store& after, const std::str
                 if (!is_new) unmatched.erase(entry);
             }
         }
-        if (!unmatched.empty())
-            return "changed " + unmatched.begin()->first + " in " + std::string{table};
+        if (unmatched.empty()) continue;
+        const std::string& key = unmatched.begin()->first;
+        return "changed " + (key.empty() ? "" : key + " in ") + "the " + in_words(table);
     }
     return {};
 }

@@ -1,8 +1,12 @@
 #include "sim/model/access/messages.hpp"
 
+#include <google/protobuf/text_format.h>
+
 #include <algorithm>
 #include <memory>
 
+#include "engine/base/quoted.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/base/uuid.hpp"
 
 namespace drover::sim::model::access {
@@ -20,7 +24,57 @@ std::string bytes_without(const Message& message, std::string_view fields) {
     return copy->SerializeAsString();
 }
 
+constexpr std::size_t words_size_max = 500;
+
+std::string bytes_in_words(const std::string& bytes) {
+    const std::string id = uuid_text(bytes);
+    return id.empty() ? "of " + std::to_string(bytes.size()) + " bytes" : id;
+}
+
+// `item` is -1 for a field that is not a list. A flag that is set needs no value beside its name.
+std::string value_in_words(const Message& message, const Field* field, int item) {
+    const google::protobuf::Reflection& fields = *message.GetReflection();
+    if (field->message_type() != nullptr) {
+        const std::string inside =
+            in_words(item < 0 ? fields.GetMessage(message, field)
+                              : fields.GetRepeatedMessage(message, field, item));
+        return inside.empty() ? "" : "(" + inside + ")";
+    }
+    if (field->cpp_type() == Field::CPPTYPE_STRING) {
+        const std::string text = item < 0 ? fields.GetString(message, field)
+                                          : fields.GetRepeatedString(message, field, item);
+        return field->type() == Field::TYPE_BYTES ? bytes_in_words(text) : drover::quoted(text);
+    }
+    std::string text;
+    google::protobuf::TextFormat::PrintFieldValueToString(message, field, item, &text);
+    if (field->enum_type() != nullptr) return in_words(ascii_lower(text));
+    return text == "true" ? "" : text;
+}
+
 }  // namespace
+
+std::string in_words(std::string_view name) {
+    std::string text{name};
+    std::ranges::replace(text, '_', ' ');
+    return text;
+}
+
+std::string in_words(const Message& message) {
+    std::vector<const Field*> fields;
+    message.GetReflection()->ListFields(message, &fields);
+    std::string text;
+    for (const Field* const field : fields) {
+        const int count =
+            field->is_repeated() ? message.GetReflection()->FieldSize(message, field) : 1;
+        for (int i = 0; i < count; ++i) {
+            if (text.size() > words_size_max) return text + " and more";
+            const std::string value = value_in_words(message, field, field->is_repeated() ? i : -1);
+            text += i > 0 ? " and" : (text.empty() ? "" : ", ") + in_words(field->name());
+            if (!value.empty()) text += " " + value;
+        }
+    }
+    return text;
+}
 
 std::string text_in(const Message& message, const std::string& field) {
     const Field* const found = message.GetDescriptor()->FindFieldByName(field);

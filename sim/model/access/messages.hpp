@@ -28,6 +28,12 @@ using Message = google::protobuf::Message;
 [[nodiscard]] std::vector<std::string_view> words_of(std::string_view text);
 [[nodiscard]] bool has_word(std::string_view words, std::string_view word);
 
+// Returns a text such as `name "web", limits (region "east", cpu 500)`, for a report. It is cut off
+// after about 500 characters.
+[[nodiscard]] std::string in_words(const Message& message);
+// Returns "put token" for "put_token".
+[[nodiscard]] std::string in_words(std::string_view name);
+
 // Returns the name of the request's body, or of its query's kind.
 [[nodiscard]] std::string kind_of(const schema::Request& request);
 // Returns the ID or name that is the whole body of a request such as `node_pool`, or "".

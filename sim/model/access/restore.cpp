@@ -91,6 +91,13 @@ std::vector<Row> rows_after(const Restore& restore, std::string_view table) {
     return rows;
 }
 
+// The rows of some tables have no name, such as the one row of the settings.
+std::string row_text(const std::string& key, const Message& row) {
+    if (!key.empty() && !key.ends_with('.')) return drover::quoted(key);
+    const std::string words = in_words(row);
+    return words.empty() ? "its row" : "the row with " + words;
+}
+
 }  // namespace
 
 std::string restore_fault(const Restore& restore, std::string_view table) {
@@ -111,10 +118,11 @@ std::string restore_fault(const Restore& restore, std::string_view table) {
                    is_kept_older(table, *one.second, *expected, ignored);
         });
         if (found == end)
-            return (first == end ? "has lost " : "has changed ") + drover::quoted(row.key());
+            return (first == end ? "has lost " : "has changed ") + row_text(row.key(), *row.body);
         unmatched.erase(found);
     }
-    return unmatched.empty() ? "" : "has kept " + drover::quoted(unmatched.begin()->first);
+    if (unmatched.empty()) return {};
+    return "has kept " + row_text(unmatched.begin()->first, *unmatched.begin()->second);
 }
 
 }  // namespace drover::sim::model::access

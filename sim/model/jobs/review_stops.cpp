@@ -97,6 +97,16 @@ bool has_cause(const PlanCase& plan, const Instance& one) {
     return !one.is_canary() && is_surplus(plan, one, *group);
 }
 
+std::string stated_reason(const PlanCase& plan, const Instance& one) {
+    for (const auto& node : plan.output.plan().stops()) {
+        for (const schema::Allocation& stop : node.allocations()) {
+            if (stop.id() == one->id() && !stop.desired_description().empty())
+                return "\n  the scheduler says: " + stop.desired_description();
+        }
+    }
+    return "\n  the scheduler gives no reason";
+}
+
 }  // namespace
 
 void review_stops(const PlanCase& plan, Findings& findings) {
@@ -119,7 +129,9 @@ void review_stops(const PlanCase& plan, Findings& findings) {
     for (const Instance& one : plan.stopped)
         findings.push_back(
             {Finding::stop_cause,
-             has_cause(plan, one) ? "" : "the plan stops " + one.text() + " without a cause"});
+             has_cause(plan, one)
+                 ? ""
+                 : "the plan stops " + one.text() + " without a cause" + stated_reason(plan, one)});
 }
 
 }  // namespace drover::sim::model

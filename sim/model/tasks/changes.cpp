@@ -61,7 +61,8 @@ void judge_action(const Allocation& allocation, Task& task, const std::string& a
     const bool is_replaced = restart.earliest < context.now && restart.latest != never &&
                              !allocation.may_end(context.now);
     context.require(Rule::stop_cause, is_owed && !is_replaced, "task ", task.name(),
-                    " gets the signal or script ", action, " without a cause");
+                    action.starts_with("SIG") ? " gets " + action : " runs a script",
+                    " without a cause");
     context.count(Rule::due);
 }
 
