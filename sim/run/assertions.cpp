@@ -1,7 +1,9 @@
 #include "sim/run/assertions.hpp"
 
+#include <algorithm>
 #include <set>
 #include <string>
+#include <utility>
 
 #include "engine/state/view.hpp"
 #include "sim/run/job_report.hpp"
@@ -12,14 +14,8 @@ namespace {
 
 // Returns a line with the value of each fact in the assertion.
 std::string values_seen(const Facts& facts, const Assertion& assertion) {
-    std::set<std::string> values;
-    const auto add = [&](const FactForm& form, std::string_view argument) {
-        const std::string call = argument.empty() ? "" : "(" + std::string{argument} + ")";
-        values.insert(std::string{form.name} + call + " = " +
-                      std::to_string(facts.fact(form.name, argument)));
-    };
-    if (assertion.premise) assertion.premise->each_fact(add);
-    assertion.conclusion.each_fact(add);
+    std::set<std::string> values = assertion.conclusion.values_in(facts);
+    if (assertion.premise) values.merge(assertion.premise->values_in(facts));
     std::string text;
     for (const std::string& value : values) text += (text.empty() ? "\n  saw " : ", ") + value;
     return text;
@@ -41,6 +37,24 @@ std::string tell_jobs(const World& world, const Predicate& condition) {
     return text;
 }
 
+std::uint64_t step_marks(const World& world) {
+    std::uint64_t count = 0;
+    for (const auto& [name, times] : world.marks.all()) count += name.starts_with(step_mark);
+    return count;
+}
+
+// Whether anything but the step of `mark` may have acted since that many steps had their marks.
+bool has_other_faults(const World& world, std::uint64_t steps, const std::string& mark) {
+    const auto goes_on = [&](const Step& step) {
+        const std::string own = std::string{step_mark} + step.id;
+        const std::string started = own + std::string{step_start};
+        return step.every ||
+               (started != mark && world.marks.count(started) > world.marks.count(own));
+    };
+    return world.scenario.swarm.enabled || step_marks(world) > steps ||
+           std::ranges::any_of(world.scenario.timeline, goes_on);
+}
+
 }  // namespace
 
 Assertions::Assertions(const Checks& checks)
@@ -48,7 +62,8 @@ Assertions::Assertions(const Checks& checks)
       unmet_since_(checks.always.size()),
       unmet_values_(checks.always.size()),
       sometimes_(checks.sometimes.size()),
-      eventually_(checks.eventually.size()) {}
+      eventually_(checks.eventually.size()),
+      since_step_(checks.eventually.size()) {}
 
 Instant Assertions::now_of(const World& world) { return world.now(); }
 
@@ -57,10 +72,34 @@ void Assertions::look(World& world, const Facts& facts) {
     for (std::size_t i = 0; i < sometimes_.size(); ++i) {
         if (!sometimes_[i]) sometimes_[i] = checks_->sometimes[i].conclusion.holds(facts);
     }
-    for (std::size_t i = 0; healed_at_ && i < eventually_.size(); ++i) {
+    for (std::size_t i = 0; i < eventually_.size(); ++i) {
         const Assertion& one = checks_->eventually[i];
-        if (!eventually_[i] && !is_overdue(world, one))
+        if (eventually_[i]) continue;
+        if (!one.since.empty())
+            look_since_step(world, facts, i);
+        else if (healed_at_ && !is_overdue(world, one))
             eventually_[i] = one.conclusion.holds(facts);
+    }
+}
+
+// A fault takes a while to show, so it proves nothing that the condition still holds at the step.
+// It must turn true before the deadline, or hold from then on until something else happens.
+void Assertions::look_since_step(World& world, const Facts& facts, std::size_t number) {
+    const Assertion& one = checks_->eventually[number];
+    std::optional<SinceStep>& since = since_step_[number];
+    if (!since && facts.fact("mark", one.since) == 0) return;
+    const bool holds = one.conclusion.holds(facts);
+    if (!since) since = SinceStep{world.now() + one.within, holds, step_marks(world)};
+    const bool held = std::exchange(since->holds, holds);
+    if (world.now() <= since->deadline) {
+        eventually_[number] = holds && !held;
+    } else if (held && !holds && has_other_faults(world, since->steps, one.since)) {
+        eventually_[number] = true;
+    } else if ((!held || !holds) && !world.failure()) {
+        world.fail("eventually", (held ? "the step showed only after the deadline: "
+                                       : "has not come true in time: ") +
+                                     one.text + values_seen(facts, one) +
+                                     tell_jobs(world, one.conclusion));
     }
 }
 
@@ -73,14 +112,16 @@ void Assertions::look_always(World& world, const Facts& facts) {
         const bool unmet =
             (!one.premise || one.premise->holds(facts)) && !one.conclusion.holds(facts);
         if (unmet && (!since || too_long)) unmet_values_[i] = values_seen(facts, one);
-        if (too_long || (unmet && one.within.count() == 0))
-            world.fail("always", "did not hold: " + one.text + unmet_values_[i]);
+        if ((too_long || (unmet && one.within.count() == 0)) && !world.failure())
+            world.fail("always", "did not hold: " + one.text + unmet_values_[i] +
+                                     tell_jobs(world, one.conclusion));
         since = unmet ? std::optional{since.value_or(world.now())} : std::nullopt;
     }
 }
 
 bool Assertions::is_overdue(const World& world, const Assertion& one) const {
-    return healed_at_ && one.within.count() != 0 && world.now() - *healed_at_ > one.within;
+    return healed_at_ && one.since.empty() && one.within.count() != 0 &&
+           world.now() - *healed_at_ > one.within;
 }
 
 void Assertions::check_deadlines(World& world) const {
@@ -107,12 +148,12 @@ void Assertions::check_end(World& world, const Facts& facts) const {
                                  values_seen(facts, *one) + tell_jobs(world, one->conclusion));
 }
 
-std::string Assertions::outstanding(const World& world) const {
+std::string Assertions::outstanding(const World& world, bool in_full) const {
     for (std::size_t i = 0; i < eventually_.size(); ++i) {
         const Assertion& one = checks_->eventually[i];
-        if (!eventually_[i])
-            return "not yet true: " + one.text + values_seen(world, one) +
-                   tell_jobs(world, one.conclusion);
+        if (eventually_[i] || (!one.since.empty() && one.conclusion.holds(world))) continue;
+        return "not yet true: " + one.text +
+               (in_full ? values_seen(world, one) + tell_jobs(world, one.conclusion) : "");
     }
     return {};
 }

@@ -20,7 +20,7 @@ public:
     // The chaos is over; the clock of "eventually" starts. Empty again when all have held.
     void heal(const World& world) { healed_at_ = now_of(world); }
     // The first "eventually" that has not held yet; empty when all have.
-    [[nodiscard]] std::string outstanding(const World& world) const;
+    [[nodiscard]] std::string outstanding(const World& world, bool in_full = true) const;
     // The first "eventually" that does not hold at this moment; null when all do.
     [[nodiscard]] const Assertion* false_now(const Facts& facts) const;
     // Fails the run if there is one.
@@ -30,6 +30,7 @@ public:
 private:
     static Instant now_of(const World& world);
     void look_always(World& world, const Facts& facts);
+    void look_since_step(World& world, const Facts& facts, std::size_t number);
     [[nodiscard]] bool is_overdue(const World& world, const Assertion& one) const;
 
     const Checks* checks_;
@@ -37,6 +38,13 @@ private:
     std::vector<std::string> unmet_values_;            // the facts while it did not hold
     std::vector<bool> sometimes_;
     std::vector<bool> eventually_;
+    // Of each "eventually" that counts from a step, once that step is done.
+    struct SinceStep {
+        Instant deadline;
+        bool holds{};
+        std::uint64_t steps{};  // that had begun or were done by then
+    };
+    std::vector<std::optional<SinceStep>> since_step_;
     std::optional<Instant> healed_at_;
 };
 

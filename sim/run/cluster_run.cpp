@@ -3,11 +3,13 @@
 #include <bit>
 #include <set>
 
+#include "engine/base/strings.hpp"
 #include "sim/run/assembly.hpp"
 #include "sim/scenario/import/imported_state.hpp"
 #include "sim/script/faults/faults.hpp"
 #include "sim/script/faults/lasting_partition.hpp"
 #include "sim/script/faults/swarm.hpp"
+#include "sim/script/workloads/rollouts.hpp"
 #include "sim/script/workloads/workload.hpp"
 
 namespace drover::sim {
@@ -73,7 +75,7 @@ void ClusterRun::finish() {
     world.notify(&Observer::finish);
     if (world.failure()) return;
     look();  // checkers leave marks too
-    std::string unfinished = world.part<Faults>().unfinished_steps();
+    std::string unfinished = world.part<Faults>().unfinished_steps(world);
     if (!unfinished.empty()) world.fail("timeline", std::move(unfinished));
     for (Endpoint machine = 0; machine < world.hardware.size(); ++machine) {
         if (world.hardware[machine].planned_crash)
@@ -88,6 +90,9 @@ void ClusterRun::add_to(RunReport& report) {
         report.verdict = failure->verdict;
         report.check = failure->check;
         report.message = (region.empty() ? "" : "in " + region + ": ") + failure->message;
+        // A step that the servers have refused is done, and often explains a false condition.
+        if (is_one_of(failure->check, {"always", "eventually", "converge"}))
+            report.message += world.part<Rollouts>().refusals_text();
         report.failed_at = failure->at.time_since_epoch();
         report.drawn.clear();
     }

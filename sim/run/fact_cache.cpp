@@ -11,11 +11,12 @@ namespace drover::sim {
 FactCache::Source FactCache::source_of(std::string_view name) {
     for (const std::string_view counted :
          {"servers.up", "servers.of_release", "server.level", "server.raft_protocol", "nodes.up",
-          "nodes.of_release", "tasks.running"}) {
+          "nodes.of_release", "tasks.running", "time"}) {
         if (name == counted) return Source::counters;
     }
     if (name.starts_with("leader") || name.starts_with("server.")) return Source::servers;
-    return name == "service.stale" ? Source::state_and_tasks : Source::state;
+    return name == "service.stale" || name == "alloc.healthy" ? Source::state_and_tasks
+                                                              : Source::state;
 }
 
 // Reading an engine blocks while another thread computes its step, so the engines are read only

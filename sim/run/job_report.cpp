@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <vector>
 
+#include "engine/base/duration.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/task.pb.h"
 #include "engine/state/view.hpp"
+#include "engine/views/diagnosis.hpp"
 #include "sim/world/world.hpp"
 
 namespace drover::sim {
@@ -31,8 +33,7 @@ std::string describe_on_agent(const World& world, const state::AllocationRow& ro
     return {};
 }
 
-// Returns at most ten allocations, starting with those that do not run. The limit keeps the report
-// cheap, because it is built repeatedly while a world converges.
+// Returns at most ten allocations, starting with those that do not run.
 std::vector<state::AllocationPtr> allocations_to_report(const state::StateView& view,
                                                         const state::JobKey& key) {
     constexpr std::size_t most = 10;
@@ -47,43 +48,46 @@ std::vector<state::AllocationPtr> allocations_to_report(const state::StateView& 
     return rows;
 }
 
-// Returns text such as `cannot place group "group": nodes evaluated: 3, without enough cpu: 3`.
-std::string describe_placement_failure(const schema::AllocMetricPair& failed) {
-    const schema::AllocMetric& metric = failed.value();
-    std::string text = "\n      cannot place group \"" + failed.key() + "\": ";
-    if (metric.nodes_evaluated() == 0) return text + "no node is ready in its pool and datacenters";
-    text += "nodes evaluated: " + std::to_string(metric.nodes_evaluated());
-    for (const auto& one : metric.constraint_filtered())
-        text += ", ruled out by " + one.key() + ": " + std::to_string(one.value());
-    for (const auto& one : metric.dimension_exhausted())
-        text += ", without enough " + one.key() + ": " + std::to_string(one.value());
-    for (const auto& task : metric.resources_exhausted()) {
-        const auto add = [&](std::int64_t amount, const char* unit) {
-            if (amount == 0) return;
-            text += "\n        task " + task.key() + " needs " + std::to_string(amount) + unit;
-        };
-        add(task.value().cpu(), " MHz");
-        add(task.value().memory_mb(), " MiB");
-        add(task.value().cores(), " cores");
+std::string seconds_text(Duration time) {
+    return duration_text(std::chrono::ceil<std::chrono::seconds>(time));
+}
+
+// Returns the causes that `drover job status` shows, with the end of each wait.
+std::string describe_causes(const World& world, const state::StateView& view,
+                            const state::JobPtr& job) {
+    constexpr std::size_t most = 10;
+    const views::Diagnosis diagnosis = views::diagnose(view, job, views::Amounts::nodes);
+    std::string text;
+    for (const schema::Cause& cause : diagnosis.causes.sorted(most)) {
+        text += "\n    cause: " + (cause.group().empty() ? "" : "group " + cause.group() + ": ") +
+                cause.text();
+        const Duration left = WallTime{cause.wait().until()} - world.wall();
+        if (left > Duration{}) text += " (for at most " + seconds_text(left) + " more)";
+    }
+    if (views::is_parent(*job)) {
+        text += "\n    its allocations belong to its child jobs, which job.children(" + job->id() +
+                ") counts: " + std::to_string(diagnosis.children);
     }
     return text;
 }
 
-// Until the blocked evaluation has been scheduled itself, the reason is recorded in the evaluation
-// that created it.
-std::string describe_blocked(const state::StateView& view, const state::JobKey& key,
-                             const schema::Evaluation& blocked) {
-    std::string text;
-    for (const auto& failed : blocked.failed_tg_allocs())
-        text += describe_placement_failure(failed);
-    if (!text.empty()) return text;
-    for (const auto& evaluation : view.evaluations_of(key)) {
-        if (evaluation->blocked_eval() != blocked.id()) continue;
-        text.clear();
-        for (const auto& failed : evaluation->failed_tg_allocs())
-            text += describe_placement_failure(failed);
+// A run that is shorter than the deadlines of a job's `update` block cannot see the rollout end.
+std::string describe_deployment(const World& world, const schema::Deployment& deployment) {
+    std::string text =
+        "\n    deployment " + deployment.status() + ": " + deployment.status_description();
+    WallTime deadline{};
+    for (const auto& group : deployment.task_groups()) {
+        text += "; " + group.group() + ": " + std::to_string(group.healthy_allocs()) +
+                " healthy and " + std::to_string(group.unhealthy_allocs()) + " unhealthy of " +
+                std::to_string(group.desired_total());
+        deadline = std::max(deadline, WallTime{group.require_progress_by()});
     }
-    return text;
+    if (deployment.status() != "running" || deadline <= world.wall() ||
+        world.now() < Instant{world.scenario.phases.chaos})
+        return text;
+    return text + "\n    its progress_deadline is at " +
+           seconds_text(world.now().time_since_epoch() + (deadline - world.wall())) +
+           "; to wait for that, make the phase chaos longer";
 }
 
 }  // namespace
@@ -114,17 +118,10 @@ std::string tell_job(const World& world, const state::StateView& view, const std
         if (evaluation->status() == "complete" || evaluation->status() == "canceled") continue;
         text += "\n    evaluation (" + evaluation->triggered_by() + ") " + evaluation->status() +
                 " " + evaluation->status_description();
-        if (evaluation->status() == "blocked") text += describe_blocked(view, key, *evaluation);
     }
-    if (const auto deployment = view.latest_deployment(key)) {
-        text +=
-            "\n    deployment " + deployment->status() + ": " + deployment->status_description();
-        for (const auto& group : deployment->task_groups()) {
-            text += "; " + group.group() + ": " + std::to_string(group.healthy_allocs()) +
-                    " healthy and " + std::to_string(group.unhealthy_allocs()) + " unhealthy of " +
-                    std::to_string(group.desired_total());
-        }
-    }
+    if (const auto deployment = view.latest_deployment(key))
+        text += describe_deployment(world, *deployment);
+    if (const state::JobPtr stored = view.job(key)) text += describe_causes(world, view, stored);
     return text;
 }
 

@@ -1,5 +1,5 @@
-// Describes a job's allocations, evaluations and deployment, to explain in a failure report why the
-// job does not run as specified.
+// Describes a job's allocations, evaluations and deployment, and the causes that the engine names,
+// to explain in a failure report why the job does not run as specified.
 #pragma once
 
 #include <string>

@@ -202,7 +202,7 @@ private:
         for (ClusterRun& cluster : clusters_) {
             std::string reason = convergence++->missing(cluster.world, in_full);
             if (reason.empty() && (healed_at_ || in_full))
-                reason = cluster.assertions.outstanding(cluster.world);
+                reason = cluster.assertions.outstanding(cluster.world, in_full);
             if (!reason.empty()) return {&cluster.world, std::move(reason)};
         }
         return {&first(), std::move(between_regions)};

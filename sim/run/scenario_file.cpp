@@ -57,12 +57,13 @@ Result<void> check_jobs(const Scenario& scenario) {
 }
 
 Result<ScenarioFile> read_scenario_file(const std::string& file) {
-    std::ifstream in{find_scenario_file(file), std::ios::binary};
+    const std::filesystem::path found = find_scenario_file(file);  // its job files lie beside it
+    std::ifstream in{found, std::ios::binary};
     std::ostringstream text;
     if (in) text << in.rdbuf();
     if (!in)
         return fail(Errc::not_found, file + ": cannot be read; check the path and its permissions");
-    auto scenario = read_scenario(text.str(), file);
+    auto scenario = read_scenario(text.str(), found.string());
     if (!scenario) return tl::unexpected{scenario.error()};
     if (const auto sound = check_jobs(*scenario); !sound) return tl::unexpected{sound.error()};
     return ScenarioFile{text.str(), std::move(*scenario)};

@@ -98,6 +98,8 @@ struct JobLoad {
     // The job of a job file, with its tasks' behaviour in their environment; null without a file.
     // The members above then only summarize it.
     std::shared_ptr<const schema::Job> spec{};
+    // The job files that steps submit for it. The summary covers what they need too.
+    std::vector<std::shared_ptr<const schema::Job>> later_specs{};
     bool is_imported{};  // it is in the state from the start
     bool may_wait{};     // the run passes even if the job stays blocked for lack of capacity
 

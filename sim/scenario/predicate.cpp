@@ -5,12 +5,24 @@
 #include <utility>
 #include <vector>
 
+#include "engine/base/duration.hpp"
+#include "sim/scenario/names.hpp"
+#include "sim/scenario/scalars.hpp"
 #include "sim/scenario/suggestion.hpp"
 
 namespace drover::sim {
 
 struct Predicate::Expression {
-    enum class Kind : std::uint8_t { number, fact, negation, conjunction, disjunction, comparison };
+    enum class Kind : std::uint8_t {
+        number,
+        duration,
+        fact,
+        sum,
+        negation,
+        conjunction,
+        disjunction,
+        comparison
+    };
     Kind kind{};
     std::int64_t number{};
     const FactForm* form{};
@@ -21,7 +33,11 @@ struct Predicate::Expression {
     [[nodiscard]] std::int64_t value(const Facts& facts) const {
         switch (kind) {
             case Kind::number:
+            case Kind::duration:
                 return number;
+            case Kind::sum:  // unsigned, so that huge numbers wrap around
+                return static_cast<std::int64_t>(static_cast<std::uint64_t>(left->value(facts)) +
+                                                 static_cast<std::uint64_t>(right->value(facts)));
             case Kind::fact:
                 return facts.fact(name, argument);
             case Kind::negation:
@@ -34,6 +50,10 @@ struct Predicate::Expression {
                 return compare(left->value(facts), right->value(facts)) ? 1 : 0;
         }
         return 0;
+    }
+
+    [[nodiscard]] bool is_time() const {
+        return kind == Kind::duration || name == "time" || (kind == Kind::sum && left->is_time());
     }
 
     void each_fact(const Visit& visit) const {
@@ -59,6 +79,7 @@ using Expression = Predicate::Expression;
 using Node = std::shared_ptr<const Expression>;
 
 constexpr std::size_t text_size_max = 4096;
+constexpr std::string_view mixed_units = "only time takes a duration, and it needs one: time > 90s";
 
 class Parser {
 public:
@@ -68,7 +89,8 @@ public:
         auto root = disjunction(0);
         if (!root) return root;
         skip_spaces();
-        if (at_ != text_.size()) return refuse("unexpected text");
+        if (at_ != text_.size())
+            return refuse("unexpected text; the operators are && || ! == != < <= > >= and +");
         return root;
     }
 
@@ -110,14 +132,25 @@ private:
         return left;
     }
     Result<Node> comparison(int depth) {
-        auto left = primary(depth);
+        auto left = sum(depth);
         if (!left) return left;
         for (const std::string_view symbol : {"==", "!=", "<=", ">=", "<", ">"}) {
             if (!take(symbol)) continue;
-            auto right = primary(depth);
+            auto right = sum(depth);
             if (!right) return right;
+            if ((*left)->is_time() != (*right)->is_time()) return refuse(mixed_units);
             return make(
                 {Expression::Kind::comparison, 0, {}, std::string{symbol}, {}, *left, *right});
+        }
+        return left;
+    }
+    Result<Node> sum(int depth) {
+        auto left = primary(depth);
+        while (left && take("+")) {
+            auto right = primary(depth);
+            if (!right) return right;
+            if ((*left)->is_time() != (*right)->is_time()) return refuse(mixed_units);
+            left = make({Expression::Kind::sum, 0, {}, {}, {}, *left, *right});
         }
         return left;
     }
@@ -142,8 +175,16 @@ private:
         const char* const end = text_.data() + text_.size();
         const auto [stop, error] = std::from_chars(text_.data() + at_, end, value);
         if (error != std::errc{}) return refuse("a number that is too large");
+        if (stop != end && is_word(*stop)) return duration();
         at_ = static_cast<std::size_t>(stop - text_.data());
         return make({Expression::Kind::number, value, {}, {}, {}, nullptr, nullptr});
+    }
+    Result<Node> duration() {
+        const std::size_t begin = at_;
+        while (at_ < text_.size() && is_word(text_[at_])) ++at_;
+        const auto time = sim::parse_duration(text_.substr(begin, at_ - begin));
+        if (!time) return refuse(time.error().message);
+        return make({Expression::Kind::duration, time->count(), {}, {}, {}, nullptr, nullptr});
     }
     Result<Node> fact() {
         const std::size_t begin = at_;
@@ -174,6 +215,9 @@ private:
                          [&](const FactForm& one) { return one.name == name; });
         if (form == fact_forms.end()) {
             at_ = begin;
+            if (name.empty()) return refuse("write a number, or a name such as leader");
+            if (name == "not") return refuse("write ! for \"not\"");
+            if (name.starts_with(step_mark)) return refuse("write mark(" + name + ")");
             return refuse("unknown name \"" + name + "\"" + suggest(name, known_names()));
         }
         const bool needs_argument = form->about != FactArgument::nothing;
@@ -214,6 +258,18 @@ Result<Predicate> Predicate::parse(std::string_view text) {
 }
 
 void Predicate::each_fact(const Visit& visit) const { root_->each_fact(visit); }
+
+std::set<std::string> Predicate::values_in(const Facts& facts) const {
+    std::set<std::string> values;
+    each_fact([&](const FactForm& form, std::string_view argument) {
+        const std::int64_t value = facts.fact(form.name, argument);
+        const std::string call = argument.empty() ? "" : "(" + std::string{argument} + ")";
+        values.insert(std::string{form.name} + call + " = " +
+                      (form.name == "time" ? duration_text(Duration{value - value % 1'000'000})
+                                           : std::to_string(value)));
+    });
+    return values;
+}
 
 bool Predicate::holds(const Facts& facts) const { return root_->value(facts) != 0; }
 

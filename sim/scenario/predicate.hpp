@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -33,6 +34,7 @@ struct FactForm {
 };
 
 inline constexpr std::array fact_forms{
+    FactForm{"time", FactArgument::nothing},  // in nanoseconds
     FactForm{"leader", FactArgument::nothing},
     FactForm{"leader.term", FactArgument::nothing},
     FactForm{"leader.applied", FactArgument::nothing},
@@ -56,6 +58,7 @@ inline constexpr std::array fact_forms{
     FactForm{"cluster.level", FactArgument::nothing},
     FactForm{"cluster.rehearsals", FactArgument::nothing},
     FactForm{"alloc.running", FactArgument::job},
+    FactForm{"alloc.healthy", FactArgument::job},
     FactForm{"alloc.pending", FactArgument::job},
     FactForm{"alloc.complete", FactArgument::job},
     FactForm{"alloc.failed", FactArgument::job},
@@ -114,6 +117,8 @@ public:
     // Calls `visit` for each fact that the predicate uses, with the fact's argument.
     using Visit = std::function<void(const FactForm& form, std::string_view argument)>;
     void each_fact(const Visit& visit) const;
+    // Returns a text such as "alloc.running(web) = 2" for each of these facts.
+    [[nodiscard]] std::set<std::string> values_in(const Facts& facts) const;
 
     struct Expression;  // an immutable syntax tree
 

@@ -8,6 +8,8 @@
 #include <string>
 #include <utility>
 
+#include "engine/base/duration.hpp"
+
 namespace drover::sim {
 namespace {
 
@@ -173,6 +175,9 @@ Result<Duration> parse_duration(std::string_view text) {
                                             : part * unit.nanoseconds / 1'000'000'000ULL;
         return Duration{static_cast<std::int64_t>(whole * unit.nanoseconds + below_one)};
     }
+    // Job files write "1m30s".
+    const auto sum = drover::parse_duration(text);
+    if (sum && *sum <= std::chrono::hours{longest_hours}) return *sum;
     return refuse("duration", text, "the unit must be ns, us, ms, s, m or h");
 }
 

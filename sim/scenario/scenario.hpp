@@ -143,6 +143,7 @@ struct Assertion {
     std::optional<Predicate> premise;
     Predicate conclusion;
     Duration within{};
+    std::string since{};  // the mark of the step from which an "eventually" counts instead
 };
 
 struct Checks {

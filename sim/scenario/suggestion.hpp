@@ -1,5 +1,4 @@
-// Builds the hint for an unknown word in a scenario: the closest known word, or the list of all
-// known words.
+// Builds the hint for an unknown word in a scenario.
 #pragma once
 
 #include <string>
@@ -8,8 +7,9 @@
 
 namespace drover::sim {
 
-// Returns `; did you mean "crash"?` or `; known: crash, kill`. Returns an empty string if `known`
-// is empty.
+// Returns `; did you mean "crash"?` with up to three names that are near by spelling or by meaning,
+// or else `; known: crash, kill`. Only the word "help" gets a long list. Returns an empty string if
+// `known` is empty.
 [[nodiscard]] std::string suggest(std::string_view word, const std::vector<std::string>& known,
                                   std::string_view heading = "known");
 

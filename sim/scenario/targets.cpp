@@ -6,8 +6,9 @@
 #include <string>
 
 #include "engine/base/release.hpp"
-#include "engine/views/causes/words.hpp"
+#include "engine/base/strings.hpp"
 #include "sim/scenario/scalars.hpp"
+#include "sim/scenario/suggestion.hpp"
 
 namespace drover::sim {
 namespace {
@@ -66,6 +67,39 @@ std::uint32_t number_if_none_is_written(Selector::Kind kind) {
                                                                                               : 0;
 }
 
+// Finds the words of "rack(a)" or "node-2", and puts them into the forms that they may mean.
+std::string suggest_target(const std::string& written) {
+    std::string plain = written;
+    std::ranges::replace_if(
+        plain, [](char c) { return std::string_view{"()[]=:;,"}.contains(c); }, ' ');
+    if (!plain.contains(' ') && plain.contains('-')) plain[plain.rfind('-')] = ' ';
+    const auto words = split<std::string>(plain, ' ', EmptyParts::skip);
+    const auto has = [&](std::initializer_list<std::string_view> names) {
+        return words.size() > 1 && std::any_of(words.begin(), words.end() - 1,
+                                               [&](auto& word) { return is_one_of(word, names); });
+    };
+    const auto meant = [](const std::string& target) {
+        return "; did you mean \"" + target + "\"?";
+    };
+    if (has({"holder", "alloc", "allocation", "job"})) {
+        const bool has_index = begins_as_number(words.back());
+        return meant("holder(alloc=" + words[words.size() - (has_index ? 2 : 1)] + "[" +
+                     (has_index ? words.back() : "0") + "])");
+    }
+    if (has({"rack", "meta.rack"})) return meant("node(rack=" + words.back() + ")");
+    if (has({"pool"})) return meant("node(pool=" + words.back() + ")");
+    if (has({"datacenter", "dc", "zone"})) return meant("datacenter(" + words.back() + ")");
+    if (words.size() == 2 && has({"node", "nodes", "client", "server", "servers"})) {
+        const std::string kind = has({"server", "servers"}) ? "server(" : "node(";
+        if (begins_as_number(words[1]) || is_one_of(words[1], {"all", "random"}))
+            return meant(kind + words[1] + ")");
+        if (kind == "node(") return meant("node(name=" + words[1] + ")");
+    }
+    std::vector<std::string> forms;
+    for (const TargetForm& one : target_forms) forms.emplace_back(one.form);
+    return suggest(written, forms, "its forms");
+}
+
 }  // namespace
 
 Result<Selector> parse_selector(std::string_view text) {
@@ -92,7 +126,7 @@ Result<Selector> parse_selector(std::string_view text) {
         selector.number = static_cast<std::uint32_t>(*number);
         return selector;
     }
-    return invalid_target(text, "write one of " + views::listed(target_forms, &TargetForm::form));
+    return invalid_target(text, "there is no such target" + suggest_target(written));
 }
 
 }  // namespace drover::sim

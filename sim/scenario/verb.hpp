@@ -122,7 +122,7 @@ struct Verb {
 
     // A verb has either a request or an action. An operator sends a request once to each target,
     // or, without targets, repeats it until a server has decided. The mark counts the decision. A
-    // null request skips the step.
+    // null request comes from Invocation::skip().
     std::optional<MarkName> decision{};
     std::shared_ptr<const schema::Request> (*request)(Invocation&){};
     void (*action)(Invocation&){};

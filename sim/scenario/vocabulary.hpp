@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "sim/scenario/scenario.hpp"
 
@@ -126,13 +127,10 @@ constexpr std::string_view word_of(const std::array<Word<T>, Size>& words, T val
 }
 
 template <class T, std::size_t Size>
-std::string list_words(const std::array<Word<T>, Size>& words) {
-    std::string list;
-    for (const auto& [name, value] : words) {
-        if (!list.empty()) list += ", ";
-        list += name;
-    }
-    return list;
+std::vector<std::string> names_of(const std::array<Word<T>, Size>& words) {
+    std::vector<std::string> names;
+    for (const auto& [name, value] : words) names.emplace_back(name);
+    return names;
 }
 
 }  // namespace drover::sim

@@ -143,6 +143,9 @@ void equip_for_job_files(schema::Node& node, const Scenario& scenario, std::uint
     for (const JobLoad& load : scenario.jobs) {
         if (!load.spec) continue;
         for (const schema::TaskGroup& group : load.spec->task_groups()) equipment.add(group);
+        for (const auto& later : load.later_specs) {
+            for (const schema::TaskGroup& group : later->task_groups()) equipment.add(group);
+        }
     }
     if (std::ranges::count(scenario.clients, "volume-operator", &ClientLoad::kind) != 0) {
         equipment.volumes.clear();

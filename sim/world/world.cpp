@@ -18,6 +18,7 @@
 #include "engine/state/rules/catalog.hpp"
 #include "engine/state/rules/children.hpp"
 #include "engine/state/rules/names.hpp"
+#include "engine/state/rules/serving.hpp"
 #include "engine/state/view.hpp"
 #include "sim/scenario/import/imported_state.hpp"
 #include "sim/scenario/task_environment.hpp"
@@ -54,6 +55,17 @@ std::int64_t count_returned(const state::StateView& view, const state::JobKey& j
     for (const auto& row : view.allocations_of(job)) {
         const bool runs = !row->terminal() && row->client_status == state::ClientStatus::running;
         if (runs && was_unknown(*row)) ++count;
+    }
+    return count;
+}
+
+// The servers take a while to miss a node. `world` is null if its machines are not simulated.
+std::int64_t count_serving(const World* world, const state::StateView& view,
+                           const state::JobKey& job) {
+    std::int64_t count = 0;
+    for (const auto& row : view.allocations_of(job)) {
+        if (!state::serves(view.tables(), *row) || !view.node(row->node_id)) continue;
+        if (!world || world->node_with_id(row->node_id).tasks.runs_any_of(row->id)) ++count;
     }
     return count;
 }
@@ -286,6 +298,7 @@ std::uint64_t World::times_seen(std::string_view mark) const {
 }
 
 std::int64_t World::fact(std::string_view name, std::string_view argument) const {
+    if (name == "time") return now_.time_since_epoch().count();
     if (name == "mark") return times_seen(argument) > 0 ? 1 : 0;
     if (name == "count") return static_cast<std::int64_t>(times_seen(argument));
     if (name.starts_with("region.")) return region_facts ? region_facts->fact(name, argument) : 0;
@@ -306,7 +319,9 @@ std::int64_t World::fact(std::string_view name, std::string_view argument) const
     if (name.starts_with("server.")) return server_fact(name, argument);
     if (name == "tasks.running") return census.tasks_of(argument);
     const ServerProcess* const server = most_advanced();
-    return server == nullptr ? 0 : state_fact(server->view(), name, argument);
+    if (server == nullptr) return 0;
+    if (name == "alloc.healthy") return count_serving(this, server->view(), key_of(argument));
+    return state_fact(server->view(), name, argument);
 }
 
 std::int64_t World::leader_fact(std::string_view name) const {
@@ -402,6 +417,7 @@ std::int64_t World::state_fact(const state::StateView& view, std::string_view na
     if (name == "alloc.current" || name == "alloc.outdated") {
         return count_by_version(view, key, name == "alloc.current");
     }
+    if (name == "alloc.healthy") return count_serving(nullptr, view, key);
     if (name == "alloc.returned") return count_returned(view, key);
     if (name.starts_with("node.")) return node_fact(view, name, argument);
     if (name == "nodes.draining") {

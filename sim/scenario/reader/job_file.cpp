@@ -14,6 +14,7 @@ namespace drover::sim {
 namespace {
 
 constexpr Duration default_run_time = std::chrono::seconds{2};
+constexpr Duration time_to_crash = std::chrono::milliseconds{200};
 constexpr Duration task_time_max = std::chrono::hours{24 * 365};
 
 using Tasks = std::vector<schema::Task*>;
@@ -23,6 +24,12 @@ Tasks tasks_in(schema::Job& job) {
     for (schema::TaskGroup& group : *job.mutable_task_groups()) {
         for (schema::Task& task : *group.mutable_tasks()) tasks.push_back(&task);
     }
+    return tasks;
+}
+
+Tasks main_tasks_in(schema::Job& job) {
+    Tasks tasks = tasks_in(job);
+    std::erase_if(tasks, std::mem_fn(&schema::Task::has_lifecycle));
     return tasks;
 }
 
@@ -64,8 +71,50 @@ void read_needed_variable(Section& section, const Tasks& tasks, const schema::Jo
     }
 }
 
+void make_crash(schema::Task& task) {
+    if (variable_of(task, "SIM_RUN_FOR_NS").empty())
+        set_variable(task, "SIM_RUN_FOR_NS", time_to_crash.count());
+    set_variable(task, "SIM_EXIT_CODE", 1);
+}
+
+bool has_checks(const schema::TaskGroup& group) {
+    const auto has_any = [](const auto& owner) {
+        return std::ranges::any_of(owner.services(),
+                                   [](const auto& service) { return !service.checks().empty(); });
+    };
+    return has_any(group) || std::ranges::any_of(group.tasks(), has_any);
+}
+
+// A task that runs is healthy unless a check says otherwise, so one without a check has to fail.
+void make_unhealthy(schema::Task& task, const schema::Job& job) {
+    const bool is_checked = std::ranges::any_of(job.task_groups(), [&](const auto& group) {
+        return has_checks(group) &&
+               std::ranges::any_of(group.tasks(), [&](const auto& one) { return &one == &task; });
+    });
+    if (!is_checked || !variable_of(task, "SIM_RUN_FOR_NS").empty()) return make_crash(task);
+    set_variable(task, "SIM_HANGS_AFTER_NS", 0);
+}
+
+void read_failure(Section& section, const Tasks& tasks, const schema::Job& job) {
+    const auto is_healthy = section.boolean("healthy");
+    const bool is_broken = section.boolean("broken").value_or(false);
+    if (is_healthy == false && (section.has("ready_after") || section.has("hangs_after")))
+        section.refuse("healthy",
+                       "such a task never passes a check; remove ready_after and hangs_after");
+    for (schema::Task* const task : tasks) {
+        if (is_broken) make_crash(*task);
+        if (is_healthy == false) make_unhealthy(*task, job);
+        const bool fails = variable_of(*task, "SIM_HANGS_AFTER_NS") == "0" ||
+                           variable_of(*task, "SIM_EXIT_CODE") == "1";
+        if (is_healthy == true && fails)
+            section.refuse("healthy", "another key makes task " + drover::quoted(task->name()) +
+                                          " fail; name only the tasks that fail, under tasks");
+    }
+}
+
 void read_behaviour(Section& section, const Tasks& tasks, const schema::Job& job) {
     read_needed_variable(section, tasks, job);
+    read_failure(section, tasks, job);
     for (const auto& [key, variable] : {std::pair{"run_for", "SIM_RUN_FOR_NS"},
                                         {"ready_after", "SIM_READY_AFTER_NS"},
                                         {"hangs_after", "SIM_HANGS_AFTER_NS"},
@@ -83,17 +132,15 @@ void read_behaviour(Section& section, const Tasks& tasks, const schema::Job& job
     if (!code) return;
     for (schema::Task* const task : tasks) {
         if (variable_of(*task, "SIM_RUN_FOR_NS").empty())
-            section.refuse("exit_code",
-                           "task " + drover::quoted(task->name()) + " never exits; set run_for");
+            section.refuse("exit_code", "task " + drover::quoted(task->name()) +
+                                            " never exits; set run_for, or write broken: true");
         set_variable(*task, "SIM_EXIT_CODE", static_cast<std::int64_t>(*code));
     }
 }
 
 void read_behaviours(Section& section, schema::Job& job) {
     set_default_behaviour(job);
-    Tasks main_tasks = tasks_in(job);
-    std::erase_if(main_tasks, std::mem_fn(&schema::Task::has_lifecycle));
-    read_behaviour(section, main_tasks, job);
+    read_behaviour(section, main_tasks_in(job), job);
     section.each("tasks", [&](const YAML::Node& item) {
         Section one{item, section.path() + ".tasks"};
         const std::string name = one.required_text("name");
@@ -180,7 +227,7 @@ JobLoad job_summary(const schema::Job& job) {
     return load;
 }
 
-JobLoad read_job_file(Section& section, Scenario& scenario) {
+JobFile read_job_file(Section& section, const Scenario& scenario) {
     auto [job, warnings] =
         parse_job_source(section, std::filesystem::path{scenario.file}.parent_path());
     jobspec::canonicalise(job);
@@ -194,19 +241,36 @@ JobLoad read_job_file(Section& section, Scenario& scenario) {
     read_behaviours(section, job);
 
     JobLoad load = job_summary(job);
+    load.may_wait = section.boolean("may_wait").value_or(false);
+    load.spec = std::make_shared<const schema::Job>(std::move(job));
+    return {std::move(load), std::move(warnings)};
+}
+
+JobFile read_loaded_job_file(Section& section, const Scenario& scenario) {
+    JobFile file = read_job_file(section, scenario);
+    JobLoad& load = file.load;
     load.id = section.text("id").value_or(load.id);
     load.count =
         static_cast<std::uint32_t>(section.number("count", 0, 50'000).value_or(load.count));
-    load.may_wait = section.boolean("may_wait").value_or(false);
     inside(section, "vault", [&](Section& role) {
         if (!load.vault) section.refuse("vault", "the job file has no vault block");
         if (role.has("change_mode")) role.refuse("change_mode", "set it in the job file");
         load.vault = read_vault(role);
     });
-    for (const std::string& warning : warnings)
-        scenario.warnings.push_back("job " + drover::quoted(load.id) + ": " + warning);
-    scenario.has_job_files = true;
-    load.spec = std::make_shared<const schema::Job>(std::move(job));
+    return file;
+}
+
+void add_warnings(const JobFile& file, Scenario& scenario) {
+    for (const std::string& warning : file.warnings) {
+        const std::string text = "job " + drover::quoted(file.load.id) + ": " + warning;
+        if (std::ranges::count(scenario.warnings, text) == 0) scenario.warnings.push_back(text);
+    }
+}
+
+JobLoad unhealthy_version(JobLoad load) {
+    const auto job = std::make_shared<schema::Job>(*load.spec);
+    for (schema::Task* const task : main_tasks_in(*job)) make_unhealthy(*task, *job);
+    load.spec = job;
     return load;
 }
 

@@ -103,12 +103,13 @@ void move_job_paths(YAML::Node scenario, const fs::path& from, const fs::path& t
         move_job_paths(region, from, to);
     for (const YAML::Node& cluster : items_under(scenario, "cluster"))
         std::ranges::for_each(items_under(cluster, "state"), move);
-    for (const YAML::Node& load : items_under(scenario, "load")) {
-        for (const YAML::Node& job : items_under(load, "job")) {
-            for (const char* const key : {"file", "var_files"})
-                std::ranges::for_each(items_under(job, key), move);
-        }
-    }
+    const auto move_job_file = [&](const YAML::Node& owner) {
+        for (const char* const key : {"file", "var_files"})
+            std::ranges::for_each(items_under(owner, key), move);
+    };
+    for (const YAML::Node& load : items_under(scenario, "load"))
+        std::ranges::for_each(items_under(load, "job"), move_job_file);
+    std::ranges::for_each(items_under(scenario, "timeline"), move_job_file);
 }
 
 }  // namespace drover::sim

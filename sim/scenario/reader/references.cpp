@@ -63,17 +63,23 @@ std::uint64_t count_nodes(const Scenario& scenario, const std::string& pool = {}
     return count;
 }
 
-bool has_nodes_in(const Scenario& scenario, const Selector& place) {
-    const auto& all = scenario.cluster.nodes;
-    return std::any_of(all.begin(), all.end(), [&](const NodeClass& nodes) {
-        if (place.kind != Selector::Kind::rack)
-            return nodes.count > 0 && nodes.datacenter == place.place;
-        if (nodes.meta.contains("rack") && nodes.meta.at("rack") == place.place) return true;
-        for (std::uint32_t rack = 1; rack <= std::min(nodes.racks, nodes.count); ++rack) {
-            if (rack_name(rack) == place.place) return true;
+// Returns the racks or the datacenters that have nodes.
+std::vector<std::string> places_of(const Scenario& scenario, const Selector& target) {
+    std::set<std::string> places;
+    for (const NodeClass& nodes : scenario.cluster.nodes) {
+        if (target.kind != Selector::Kind::rack) {
+            if (nodes.count > 0) places.insert(nodes.datacenter);
+            continue;
         }
-        return false;
-    });
+        if (nodes.meta.contains("rack")) places.insert(nodes.meta.at("rack"));
+        for (std::uint32_t rack = 1; rack <= std::min(nodes.racks, nodes.count); ++rack)
+            places.insert(rack_name(rack));
+    }
+    return {places.begin(), places.end()};
+}
+
+bool has_nodes_in(const Scenario& scenario, const Selector& target) {
+    return std::ranges::count(places_of(scenario, target), target.place) > 0;
 }
 
 void check_node_name(const Scenario& scenario, const std::string& name, Position position) {
@@ -120,8 +126,12 @@ std::vector<std::string> probe_marks() {
 }
 
 void check_mark(const Scenario& scenario, std::string_view mark, Position position) {
-    const auto known = mark.starts_with(probe_mark) ? probe_marks() : known_marks(scenario);
+    auto known = mark.starts_with(probe_mark) ? probe_marks() : known_marks(scenario);
     if (std::find(known.begin(), known.end(), mark) != known.end()) return;
+    const bool is_of_step = mark.starts_with(step_mark) ||
+                            std::ranges::count(known, std::string{step_mark}.append(mark)) > 0;
+    if (is_of_step)
+        std::erase_if(known, [](const auto& one) { return !one.starts_with(step_mark); });
     throw ReadingError{position, "there is no mark \"" + std::string{mark} + "\" in this run" +
                                      suggest(mark, known)};
 }
@@ -186,8 +196,12 @@ void check_moment(Duration at, Duration chaos, const std::string& what, Position
 void check_jobs_and_steps_happen(const Scenario& scenario) {
     std::set<std::string_view> ids;
     for (const auto& job : scenario.jobs) {
-        if (!ids.insert(job.id).second)
-            throw ReadingError{job.position, "two jobs under load have the id \"" + job.id + "\""};
+        if (!ids.insert(job.id).second) {
+            throw ReadingError{job.position,
+                               "two jobs under load have the id \"" + job.id + "\"; " +
+                                   (job.spec ? "an update needs a later at than the first version"
+                                             : "to update it, write a step with do: register-job")};
+        }
         check_moment(job.at, scenario.phases.chaos, "job \"" + job.id + "\"", job.position);
     }
     for (const auto& step : scenario.timeline) {
@@ -228,7 +242,8 @@ void check_target(const Scenario& scenario, const Selector& target, Position pos
         case Kind::datacenter:
         case Kind::rack:
             if (has_nodes_in(scenario, target)) return;
-            throw ReadingError{position, "no node is in " + target.place};
+            throw ReadingError{position, "no node is in " + target.place +
+                                             suggest(target.place, places_of(scenario, target))};
         case Kind::server_datacenter:
         case Kind::site:
             if (std::ranges::count(scenario.cluster.datacenters, target.place) > 0) return;
@@ -260,6 +275,7 @@ void check_references(const Scenario& scenario) {
         for (const Assertion& one : *list) {
             if (one.premise) check_condition(scenario, *one.premise, one.position);
             check_condition(scenario, one.conclusion, one.position);
+            if (!one.since.empty()) check_mark(scenario, one.since, one.position);
         }
     }
     for (const FarLink& far : scenario.world.far) {

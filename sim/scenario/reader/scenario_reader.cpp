@@ -6,8 +6,9 @@
 #include "engine/cron/expression.hpp"
 #include "engine/state/features.hpp"
 #include "sim/scenario/names.hpp"
+#include "sim/scenario/reader/assertion_reader.hpp"
 #include "sim/scenario/reader/imported_cluster.hpp"
-#include "sim/scenario/reader/job_file.hpp"
+#include "sim/scenario/reader/job_updates.hpp"
 #include "sim/scenario/reader/references.hpp"
 #include "sim/scenario/reader/regions_reader.hpp"
 #include "sim/scenario/reader/section.hpp"
@@ -64,6 +65,10 @@ NodeClass read_node_class(const YAML::Node& node, std::size_t number) {
     nodes.bridge = section.boolean("bridge").value_or(false);
     nodes.attributes = section.pairs("attributes");
     nodes.meta = section.pairs("meta");
+    if (const auto rack = section.text("rack")) {
+        if (nodes.racks > 0 || !is_utf8(*rack) || !nodes.meta.emplace("rack", *rack).second)
+            section.refuse("rack", "write one name in UTF-8, and neither racks nor meta.rack");
+    }
     nodes.release = read_release(section).value_or("");
     section.finish();
     return nodes;
@@ -146,6 +151,11 @@ void read_cluster(Section& section, Cluster& cluster) {
     }
     std::uint64_t total = 0;
     section.each("nodes", [&](const YAML::Node& node) {
+        if (section.child("nodes").IsScalar() && parse_count(node.Scalar())) {
+            cluster.nodes.emplace_back().count =
+                static_cast<std::uint32_t>(*section.number("nodes", 0, nodes_max));
+            return;
+        }
         cluster.nodes.push_back(read_node_class(node, cluster.nodes.size() + 1));
         total += cluster.nodes.back().count;
         if (total > nodes_max)
@@ -178,7 +188,7 @@ void read_swarm(Section& section, Swarm& swarm) {
         const Family* const family = find_word(family_words, word);
         if (family == nullptr) {
             throw ReadingError{position_of(item), "swarm.families: unknown family \"" + word +
-                                                      "\"; known: " + list_words(family_words)};
+                                                      "\"" + suggest(word, names_of(family_words))};
         }
         swarm.families.push_back(*family);
     });
@@ -306,12 +316,19 @@ void read_jobs(Section& section, Scenario& scenario) {
     const auto apart = timer(section, "apart", std::chrono::hours{1});
     if (apart && !copies) section.refuse("apart", "only with copies");
     const bool has_file = section.has("file") || section.has("hcl");
-    JobLoad job = has_file ? read_job_file(section, scenario) : read_job(section);
+    if (!has_file && !section.has("id"))
+        throw ReadingError{section.position(), "load.job needs the key \"id\", or \"file\""};
+    JobFile file =
+        has_file ? read_loaded_job_file(section, scenario) : JobFile{read_job(section), {}};
+    JobLoad& job = file.load;
+    scenario.has_job_files |= has_file;
+    add_warnings(file, scenario);
     job.position = section.position();
     job.at = section.parsed("at", parse_duration).value_or(Duration{});
     job.every = section.parsed("every", parse_duration);
     if (job.every && *job.every < std::chrono::milliseconds{1})
         section.refuse("every", "at least 1ms");
+    if (!copies && has_file && add_as_update(section, file, scenario)) return;
     if (!copies) return jobs.push_back(job);
     for (std::uint64_t number = 1; number <= *copies; ++number) {
         jobs.push_back(job);
@@ -371,45 +388,18 @@ void read_phase(const YAML::Node& item, Phases& phases) {
         if (phases.cuts_off_others && !phases.core_is_quorum)
             section.refuse("others", "\"cut-off\" leaves no server out; set core to random-quorum");
     } else {
-        section.refuse("name", "unknown phase \"" + name + "\"; known: chaos, liveness, rest");
+        section.refuse("name", "unknown phase \"" + name + "\"" +
+                                   suggest(name, {"chaos", "liveness", "rest"}));
     }
     section.finish();
 }
 
-// "P", "P within D", "P within D of liveness" or "P -> Q within D".
-Assertion read_assertion(const YAML::Node& node) {
-    const std::string text = scalar_text(node, "a condition");
-    std::string_view rest = text;
-    Duration within{};
-    if (const auto at = rest.rfind(" within "); at != std::string_view::npos) {
-        std::string_view time = rest.substr(at + 8);
-        if (const auto of = time.find(" of liveness"); of != std::string_view::npos)
-            time = time.substr(0, of);
-        const auto duration = parse_duration(time);
-        if (!duration) throw ReadingError{position_of(node), duration.error().message};
-        within = *duration;
-        rest = rest.substr(0, at);
-    }
-    const auto arrow = rest.find("->");
-    if (arrow == std::string_view::npos) {
-        return {position_of(node), text, std::nullopt, read_predicate(node, rest), within};
-    }
-    return {position_of(node), text, read_predicate(node, rest.substr(0, arrow)),
-            read_predicate(node, rest.substr(arrow + 2)), within};
-}
-
-std::vector<Assertion> read_assertions(Section& section, std::string_view key) {
-    std::vector<Assertion> assertions;
-    section.each(key, [&](const YAML::Node& node) {
-        assertions.push_back(read_assertion(node));
-        const Assertion& one = assertions.back();
-        if (one.premise && key != "always")
-            throw ReadingError{one.position, "\"->\" is for check.always only; write P && Q"};
-        if (one.within.count() != 0 && key == "sometimes")
-            throw ReadingError{one.position,
-                               "check.sometimes does not support \"within\"; leave it out"};
-    });
-    return assertions;
+// The check `idle` watches the cluster for a while after the last phase.
+Duration time_needed(const Phases& phases) {
+    Duration time = phases.chaos + phases.converge + std::chrono::minutes{5};
+    for (const Phases::Round& round : phases.later_rounds)
+        time = saturating_add(time, round.converge + round.chaos);
+    return time;
 }
 
 // `key: word` switches a checker on, `key: none` off.
@@ -479,8 +469,8 @@ void read_expectation(Section& section, Expectation& expect) {
     }
     const Class* const verdict = find_word(class_words, inside_text);
     if (verdict == nullptr) {
-        section.refuse("expect",
-                       "unknown class \"" + inside_text + "\"; known: " + list_words(class_words));
+        section.refuse("expect", "unknown class \"" + inside_text + "\"" +
+                                     suggest(inside_text, names_of(class_words)));
     }
     expect.verdict = *verdict;
     if (expect.check.empty()) return;
@@ -505,6 +495,7 @@ void read_cluster_sections(Section& section, Scenario& scenario, const ImportedS
     if (section.has("timeline")) {
         scenario.timeline = read_timeline(section.child("timeline"), scenario);
     }
+    prepare_for_updates(scenario);
     inside(section, "check", [&](Section& check) { read_checks(check, scenario.checks); });
 }
 
@@ -533,8 +524,9 @@ Scenario read_document(VerbTable verbs, const YAML::Node& document, const std::s
     scenario.large = section.boolean("large").value_or(false);
     scenario.seed = section.parsed("seed", parse_count);
     scenario.seeds = section.parsed("seeds", parse_seed_range);
-    inside(section, "budget", [&](Section& budget) { read_budget(budget, scenario.budget); });
     section.each("phases", [&](const YAML::Node& item) { read_phase(item, scenario.phases); });
+    scenario.budget.sim = std::max(scenario.budget.sim, time_needed(scenario.phases));
+    inside(section, "budget", [&](Section& budget) { read_budget(budget, scenario.budget); });
     read_cluster_sections(section, scenario, state);
     for (const char* const key : {"cluster", "world", "load", "timeline", "phases", "check"}) {
         if (!scenario.swarm.draw.empty() && section.has(key))

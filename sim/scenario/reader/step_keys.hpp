@@ -8,6 +8,7 @@
 
 #include "sim/scenario/reader/section.hpp"
 #include "sim/scenario/scalars.hpp"
+#include "sim/scenario/suggestion.hpp"
 #include "sim/scenario/vocabulary.hpp"
 
 namespace drover::sim {
@@ -55,7 +56,8 @@ auto read_word(const StepInput& in) {
     if (!in.section.has(in.key)) return words.front().second;
     const std::string written = in.section.required_text(in.key);
     const auto* const value = find_word(words, written);
-    if (value == nullptr) in.refuse("unknown \"" + written + "\"; known: " + list_words(words));
+    if (value == nullptr)
+        in.refuse("unknown \"" + written + "\"" + suggest(written, names_of(words)));
     return *value;
 }
 

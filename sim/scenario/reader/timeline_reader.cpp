@@ -16,9 +16,9 @@ constexpr std::array<std::string_view, 8> keys_of_every_step{"id",   "do",    "a
 const Verb& read_verb(Section& section, VerbTable verbs) {
     const std::string name = section.required_text("do");
     if (const Verb* const verb = find_verb(verbs, name)) return *verb;
-    std::string list;
-    for (const Verb* verb : verbs) list.append(list.empty() ? "" : ", ").append(verb->form.name);
-    section.refuse("do", "unknown \"" + name + "\"; known: " + list);
+    std::vector<std::string> known;
+    for (const Verb* verb : verbs) known.emplace_back(verb->form.name);
+    section.refuse("do", "unknown \"" + name + "\"" + suggest(name, known));
 }
 
 // Reads the key `after`, whose value has the form "t2" or "t2 + 5s".
@@ -86,7 +86,7 @@ std::string keys_text(const YAML::Node& step) {
     std::string text;
     for (const auto& pair : step) {
         const std::string& key = pair.first.Scalar();
-        if (std::ranges::count(keys_of_every_step, key) > 0) continue;
+        if (std::ranges::count(keys_of_every_step, key) > 0 || key == "hcl") continue;
         text += ", " + key + ": " +
                 (pair.second.IsScalar() ? pair.second.Scalar() : YAML::Dump(pair.second));
     }
@@ -118,19 +118,20 @@ Step read_step(const YAML::Node& node, std::size_t number, const Scenario& known
 
 void check_ids(const std::vector<Step>& steps) {
     std::map<std::string_view, int> uses;
-    for (const auto& step : steps) ++uses[step.id];
+    std::vector<std::string> known;
+    for (const auto& step : steps) {
+        ++uses[step.id];
+        known.push_back(step.id);
+        if (step.gap) known.push_back(step.id + std::string{step_start});
+    }
     for (const auto& step : steps) {
         if (uses[step.id] > 1) {
             throw ReadingError{step.position,
                                "timeline: two steps have the id \"" + step.id + "\""};
         }
-        if (step.after && std::none_of(steps.begin(), steps.end(), [&](const Step& other) {
-                return other.id == *step.after ||
-                       (other.gap && other.id + std::string{step_start} == *step.after);
-            })) {
-            throw ReadingError{step.position,
-                               "timeline: no step has the id \"" + *step.after + "\""};
-        }
+        if (!step.after || std::ranges::count(known, *step.after) > 0) continue;
+        throw ReadingError{step.position, "timeline: no step has the id \"" + *step.after + "\"" +
+                                              suggest(*step.after, known)};
     }
 }
 
@@ -154,6 +155,7 @@ std::vector<Step> read_timeline(const YAML::Node& list, const Scenario& known) {
     }
     std::vector<Step> steps;
     for (const auto& node : list) steps.push_back(read_step(node, steps.size() + 1, known));
+    steps.insert(steps.end(), known.timeline.begin(), known.timeline.end());
     check_ids(steps);
     return steps;
 }

@@ -10,6 +10,7 @@
 namespace drover::sim {
 
 // `known` is the part of the scenario that has been read so far: its verbs, cluster and load.
+// The steps that its load has added come last.
 std::vector<Step> read_timeline(const YAML::Node& list, const Scenario& known);
 // Reads a step that the simulator has written itself, such as "pause, target: node(1), for: 2s".
 Step read_own_step(const std::string& verb_and_keys, const Scenario& known);

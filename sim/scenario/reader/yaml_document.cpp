@@ -3,6 +3,7 @@
 #include <yaml-cpp/eventhandler.h>
 
 #include <sstream>
+#include <utility>
 
 #include "sim/scenario/reader/section.hpp"
 
@@ -69,6 +70,18 @@ void refuse_in_indentation(const std::string& text, std::string_view blank, cons
     }
 }
 
+// Inside braces, YAML takes the bracket of "holder(alloc=web[0])" for the start of a list.
+void refuse_unquoted_target(const std::string& text, const YAML::Mark& mark) {
+    const std::size_t begin = text.rfind("holder(", static_cast<std::size_t>(mark.pos));
+    if (begin == 0 || begin == text.npos || text[begin - 1] == '"' || text[begin - 1] == '\'')
+        return;
+    const std::size_t end = text.find_first_of(")\n", begin);
+    if (end == text.npos || std::cmp_less(end, mark.pos) || text[end] != ')') return;
+    throw ReadingError{{mark.line + 1, mark.column + 1},
+                       "not valid YAML: a target with [ needs quotes; write \"" +
+                           text.substr(begin, end + 1 - begin) + "\""};
+}
+
 }  // namespace
 
 YAML::Node load_document(const std::string& given) {
@@ -79,7 +92,8 @@ YAML::Node load_document(const std::string& given) {
     try {
         while (parser.HandleNextDocument(shape)) {
         }
-    } catch (const YAML::Exception&) {
+    } catch (const YAML::Exception& error) {
+        refuse_unquoted_target(text, error.mark);
         refuse_in_indentation(text, "\xc2\xa0", "no-break space (U+00A0)");
         refuse_in_indentation(text, "\t", "tab");
         throw;

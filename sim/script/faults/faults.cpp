@@ -23,16 +23,19 @@ void send_request(Invocation& call) {
     World& world = call.world;
     if (const ServerProcess* const server = world.most_advanced()) call.view = &server->view();
     server::RequestPtr request = call.step.verb->request(call);
-    call.is_skipped = !request;
+    if (!request && !call.is_skipped) call.skip("it found nothing to act on");
     if (!request) return;
     const MarkName mark = call.step.verb->decision.value();
     if (call.step.targets.empty())
         return world.part<Rollouts>().wish(world, std::move(request), mark, call.step[job_key]);
-    call.has_effect = call.server().runs();
+    call.note_effect(call.server().runs(), "the server was down");
     world.requests.ask(world, std::nullopt, call.machine, std::move(request), operator_patience,
                        [mark](World& later, const Answer& answer) {
                            if (!answer.response) return;
                            later.marks.add_decision(mark, answer.response->has_failure());
+                           if (!answer.response->has_failure()) return;
+                           later.part<Rollouts>().note_refusal(
+                               mark, answer.response->failure().message());
                        });
 }
 
@@ -130,8 +133,9 @@ void Faults::perform(World& world, std::size_t number) {
     if (acts_on_each_target(step)) return perform_on_targets(world, number);
     world.notify(&Observer::step_performed, step, std::nullopt);
     const Invocation result = invoke_verb({world, step});
-    if (result.is_skipped) return;
-    rounds_.finish_target(rounds_.begin(number, 1, result.lacks_target), result.has_effect);
+    if (result.is_skipped) return rounds_.skip(number, world.now(), result.reason);
+    rounds_.finish_target(rounds_.begin(number, world.now(), 1, result.lacks_target),
+                          result.has_effect, result.reason);
     done(world, number);
 }
 
@@ -140,8 +144,8 @@ void Faults::perform_on_targets(World& world, std::size_t number) {
     const Step& step = scenario_->timeline[number];
     bool lacks_target = false;
     const std::set<Endpoint> endpoints = select_endpoints(world, step.targets, lacks_target);
-    if (endpoints.empty()) return;
-    const auto round = rounds_.begin(number, endpoints.size(), lacks_target);
+    if (endpoints.empty()) return rounds_.skip(number, world.now(), missing_targets_text(step));
+    const auto round = rounds_.begin(number, world.now(), endpoints.size(), lacks_target);
     const Duration gap = step.gap.value_or(Duration{});
     const Endpoint first_node = world.endpoint_of_node(0);
     std::vector<std::pair<Duration, Target>> turns;
@@ -171,7 +175,7 @@ void Faults::perform_on_target(World& world, const Target& target) {
     const Step& step = scenario_->timeline[target.step];
     world.notify(&Observer::step_performed, step, target.machine);
     const Invocation result = invoke_verb({world, step, target.machine, target.round});
-    if (!result.is_pending) rounds_.finish_target(target.round, result.has_effect);
+    if (!result.is_pending) rounds_.finish_target(target.round, result.has_effect, result.reason);
     if (target.is_last) done(world, target.step);
 }
 

@@ -75,7 +75,9 @@ public:
     [[nodiscard]] std::optional<Duration> take_append_crash(std::uint32_t server) override;
 
     // Empty if every step is done.
-    [[nodiscard]] std::string unfinished_steps() const { return rounds_.describe_unfinished(); }
+    [[nodiscard]] std::string unfinished_steps(const Facts& facts) const {
+        return rounds_.describe_unfinished(facts);
+    }
 
 private:
     struct Progress {

@@ -22,11 +22,24 @@ struct Invocation {
     // The newest state, for a request and on a real cluster. It is null if no server runs.
     const state::StateView* view{};
 
-    // The action sets these. A step that never has an effect makes the run vacuous.
+    // The action sets these, the first three through the functions below. A step that never has an
+    // effect makes the run vacuous.
     bool has_effect{true};
-    bool lacks_target{};  // a selector has matched nothing
-    bool is_skipped{};    // a step on the cluster has found nothing to act on, and is not done
-    bool is_pending{};    // the action will call Faults::finish_target() for its round later
+    bool is_skipped{};     // a step on the cluster has found nothing to act on, and is not done
+    std::string reason{};  // for either of them, as in "the server was down"
+    bool lacks_target{};   // a selector has matched nothing
+    bool is_pending{};     // the action will call Faults::finish_target() for its round later
+
+    void note_effect(bool is_there, const char* reason_if_not) {
+        has_effect = is_there;
+        if (!is_there) reason = reason_if_not;
+    }
+    // Returns the request of a step that sends none.
+    std::nullptr_t skip(std::string why) {
+        is_skipped = true;
+        reason = std::move(why);
+        return nullptr;
+    }
 
     [[nodiscard]] bool is_on_node() const { return machine >= world.servers.size(); }
     // The target's number among the servers, or among the nodes.
@@ -51,14 +64,15 @@ struct Invocation {
     }
     // These look up the step's job and its latest deployment. They skip the step if there is none.
     [[nodiscard]] state::JobPtr find_job() {
-        state::JobPtr job = view != nullptr ? view->job(world.key_of(step[job_key])) : nullptr;
-        is_skipped = !job;
+        if (view == nullptr) return skip("no server was running");
+        state::JobPtr job = view->job(world.key_of(step[job_key]));
+        if (!job) skip("the job " + step[job_key] + " was not registered");
         return job;
     }
     [[nodiscard]] std::optional<Uuid> find_deployment() {
-        const auto latest =
-            find_job() ? view->latest_deployment(world.key_of(step[job_key])) : nullptr;
-        is_skipped = !latest;
+        if (!find_job()) return std::nullopt;
+        const auto latest = view->latest_deployment(world.key_of(step[job_key]));
+        if (!latest) skip("the job " + step[job_key] + " had no deployment");
         return latest ? std::optional{state::to_uuid(latest->id())} : std::nullopt;
     }
 };

@@ -12,6 +12,9 @@
 
 namespace drover::sim {
 
+// Says why the step's targets can match nothing.
+[[nodiscard]] std::string missing_targets_text(const Step& step);
+
 class StepProgress {
 public:
     using RoundId = std::uint64_t;
@@ -21,18 +24,21 @@ public:
 
     // If `lacks_target` is true, the round acts on the targets that exist but cannot finish its
     // step.
-    RoundId begin(std::size_t step, std::size_t targets, bool lacks_target);
+    RoundId begin(std::size_t step, Instant now, std::size_t targets, bool lacks_target);
     // Records that the round has acted on one target. `affected` is false if the action had no
-    // effect, such as pausing a server that is down.
-    void finish_target(RoundId id, bool affected);
+    // effect, such as pausing a server that is down, and `reason` then says why.
+    void finish_target(RoundId id, bool affected, const std::string& reason = {});
+    // Records that the step was due, but has found nothing to act on.
+    void skip(std::size_t step, Instant now, const std::string& reason);
 
     // Describes the unfinished steps, or returns an empty string. A step is finished once a
     // complete round has affected a target.
-    [[nodiscard]] std::string describe_unfinished() const;
+    [[nodiscard]] std::string describe_unfinished(const Facts& facts) const;
 
 private:
     struct Round {
         std::size_t step{};
+        Instant began_at;
         std::size_t targets{};
         bool lacks_target{};
         std::size_t finished{};
@@ -40,6 +46,7 @@ private:
     };
     struct Outcome {
         bool is_finished{};
+        bool has_begun{};
         std::string problem;  // why the latest round did not finish the step
     };
     [[nodiscard]] std::string problem_of(std::size_t step) const;

@@ -65,7 +65,8 @@ void drift_clock(Invocation& call) {
 
 void suspend_machine(Invocation& call) {
     World& world = call.world;
-    call.has_effect = MachineFaults::pause(world, call.machine, call.lasting());
+    call.note_effect(MachineFaults::pause(world, call.machine, call.lasting()),
+                     "the agent was down");
     if (!call.has_effect) return;
     world.marks.add("clock.suspended");
     world.hardware[call.machine].clock.suspend(world.now(), world.now() + call.lasting());

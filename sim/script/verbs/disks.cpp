@@ -7,27 +7,35 @@ namespace {
 
 constexpr StepKey<read_flag> unsafe_key{"unsafe"};
 
+constexpr const char* no_majority =
+    "the other servers had no healthy majority; choose another moment, or write "
+    "swarm: {faults: unlimited}";
+
 void tear_append(Invocation& call) {
-    call.has_effect =
-        call.world.part<DiskFaults>().tear_next_append(call.world, call.machine, call.downtime());
+    call.note_effect(
+        call.world.part<DiskFaults>().tear_next_append(call.world, call.machine, call.downtime()),
+        no_majority);
 }
 
 template <Disk::Damage kind>
 void damage_disk(Invocation& call) {
-    call.has_effect =
-        call.world.part<DiskFaults>().damage(call.world, call.machine, kind, call.downtime());
+    call.note_effect(
+        call.world.part<DiskFaults>().damage(call.world, call.machine, kind, call.downtime()),
+        no_majority);
 }
 
 template <bool may_keep_snapshot>
 void roll_back_disk(Invocation& call) {
-    call.has_effect = call.world.part<DiskFaults>().roll_back_after(
-        call.world, call.machine, call.lasting(), {may_keep_snapshot, call.step[unsafe_key]});
+    call.note_effect(
+        call.world.part<DiskFaults>().roll_back_after(call.world, call.machine, call.lasting(),
+                                                      {may_keep_snapshot, call.step[unsafe_key]}),
+        no_majority);
 }
 
 void swap_disks(Invocation& call) {
     World& world = call.world;
     ServerProcess& next = world.servers[(call.machine + 1) % world.servers.size()];
-    call.has_effect = next.number() != call.machine;
+    call.note_effect(next.number() != call.machine, "the cluster has only one server");
     if (!call.has_effect) return;
     world.connections.begin(world);
     for (const std::uint32_t server : {call.machine, next.number()})
@@ -47,7 +55,11 @@ constexpr Verb disk_error_rows[]{
     {.form = {"damage-snapshot", Actors::servers, {"gap"}},
      .summary = "A bit of the server's newest snapshot file flips. The server finds that out at "
                 "its next start",
-     .action = [](Invocation& call) { call.has_effect = call.server().damage_snapshot(); }},
+     .action =
+         [](Invocation& call) {
+             call.note_effect(call.server().damage_snapshot(),
+                              "the server had saved no snapshot yet");
+         }},
     {.form = {"fail-write", Actors::servers, {"restart", "gap"}},
      .summary = "The server's next sync fails. The server halts, and restarts after 1s",
      .action = [](Invocation& call) { call.server().fail_next_write(call.downtime()); },
@@ -71,7 +83,8 @@ constexpr Verb disk_damage_rows[]{
      .action = damage_disk<Disk::Damage::rot>,
      .node_action =
          [](Invocation& call) {
-             call.has_effect = call.node().disk.rot(call.world, call.downtime());
+             call.note_effect(call.node().disk.rot(call.world, call.downtime()),
+                              "the node had no running task with a record of this release");
          }},
     {.form = {"misdirect", Actors::servers, {"restart", "gap"}},
      .summary = "A stored record is overwritten by another one",

@@ -1,5 +1,6 @@
 // The verbs with which a user changes a job and steers its deployment.
 #include "engine/schema/request.pb.h"
+#include "sim/scenario/reader/job_updates.hpp"
 #include "sim/script/verbs/real_cluster.hpp"
 #include "sim/script/workloads/job_builder.hpp"
 
@@ -18,14 +19,28 @@ std::string read_changed_attribute(const StepInput& in) {
 
 constexpr StepKey<read_changed_attribute> change_key{"change"};
 constexpr StepKey<read_flag> in_place_key{"in_place"};
+constexpr StepKey<read_optional_flag> healthy_key{"healthy"};
 constexpr StepKey<read_flag> purge_key{"purge"};
 constexpr StepKey<read_number<0, 1'000'000>> version_key{"version"};
 constexpr StepKey<read_text> token_key{"token"};
 constexpr StepKey<read_text> group_key{"group"};
 
-JobUpdate job_update_of(const Step& step) {
-    return {step[count_key], step[pool_key], step[change_key], step[broken_key],
-            step[in_place_key]};
+// Beside a job file, `broken` and `healthy` are a part of what was read from it.
+JobUpdate job_update_of(const Invocation& call) {
+    const Step& step = call.step;
+    JobUpdate update{step[count_key], step[pool_key]};
+    if (const auto file = step[file_key]) {
+        update.file = {file, &file->load};
+        return update;
+    }
+    const auto& jobs = call.world.scenario.jobs;
+    const auto load = std::ranges::find(jobs, step[job_key], &JobLoad::id);
+    const bool has_file = load != jobs.end() && load->spec;
+    update.change = step[change_key];
+    update.is_in_place = step[in_place_key];
+    update.is_unhealthy = step[healthy_key] == false && has_file;
+    update.is_broken = step[broken_key] || (step[healthy_key] == false && !has_file);
+    return update;
 }
 
 server::RequestPtr scale_job(Invocation& call) {
@@ -64,7 +79,10 @@ server::RequestPtr note_scaling(Invocation& call) {
 server::RequestPtr dispatch_job(Invocation& call) {
     const std::vector<JobLoad>& loads = call.world.scenario.jobs;
     const auto load = std::ranges::find(loads, call.step[job_key], &JobLoad::id);
-    return load == loads.end() ? nullptr : dispatch_request(*load, call.step[token_key]);
+    if (load == loads.end()) return call.skip("a child job cannot be dispatched; name its parent");
+    JobLoad latest = *load;
+    if (!load->later_specs.empty()) latest.spec = call.find_job();  // it may require other meta
+    return call.is_skipped ? nullptr : dispatch_request(latest, call.step[token_key]);
 }
 
 void dispatch_real_job(Invocation& call, RealCluster& real) {
@@ -130,22 +148,30 @@ server::RequestPtr mark_health(Invocation& call) {
         if (call.step[count_key] == chosen.size()) break;
         chosen.push_back(row->id);
     }
-    return chosen.empty() ? nullptr : health_request(*id, chosen, is_healthy);
+    if (chosen.empty()) return call.skip("the deployment had no running allocation left to mark");
+    return health_request(*id, chosen, is_healthy);
 }
 
 constexpr Verb job_rows[]{
     {.form = {"register-job",
               Actors::nobody,
-              {required(job_key), pool_key, count_key, broken_key, in_place_key, change_key}},
-     .summary = "Registers a new version of the job",
+              {job_key, file_key, "hcl", "vars", "var_files", healthy_key, broken_key, "run_for",
+               "exit_code", "ready_after", "hangs_after", "stop_time", "needs_variable", "tasks",
+               "may_wait", pool_key, count_key, in_place_key, change_key}},
+     .summary = "Registers [a new version](#updates) of the job",
+     .check =
+         [](const StepInput& in) {
+             in.need(!in.step[job_key].empty(),
+                     "the key \"job\", the id of a job under load, or the key \"file\"");
+         },
      .action =
          [](Invocation& call) {
              call.world.part<Workload>().register_again(call.world, call.step[job_key],
-                                                        job_update_of(call.step));
+                                                        job_update_of(call));
          },
      .real =
          [](Invocation& call, RealCluster& real) {
-             real.register_again(call.step[job_key], job_update_of(call.step));
+             real.register_again(call.step[job_key], job_update_of(call));
          },
      .draws = {{6, "", "register-job, job: <@job>", 42},
                {2, "", "register-job, job: <@job>, in_place: true", 43},

@@ -63,16 +63,19 @@ void partition_in_shape(Invocation& call, PartitionShape shape) {
         }
         for (const Endpoint machine : machines) groups.push_back({machine});
     }
-    call.is_skipped = true;
+    bool has_cut = false;
     for (std::size_t low = 0; low < groups.size(); ++low) {
         std::set<Endpoint> others;
         for (std::size_t high = low + 1; high < groups.size(); ++high) {
             if (is_cut_in(shape, low, high, groups.size()))
                 others.insert(groups[high].begin(), groups[high].end());
         }
-        if (!others.empty()) call.is_skipped = false;
+        has_cut = has_cut || !others.empty();
         call.faults().cut(call.world, groups[low], std::move(others), false, call.step.lasting);
     }
+    if (!has_cut)
+        call.skip(call.lacks_target ? missing_targets_text(call.step)
+                                    : "its targets were too few for this shape");
 }
 
 void partition_machines(Invocation& call) {
@@ -86,7 +89,9 @@ void partition_machines(Invocation& call) {
             if (!inside.contains(one)) outside.insert(one);
         }
     }
-    call.is_skipped = inside.empty() || outside.empty();
+    if (inside.empty() || outside.empty())
+        call.skip(call.lacks_target ? missing_targets_text(step)
+                                    : "no machine was left on the other side");
     call.faults().cut(call.world, std::move(inside), std::move(outside), step.one_way(),
                       step.lasting);
 }
@@ -121,7 +126,7 @@ void add_filter(Invocation& call) {
     filter.delay = step[delay_key].value_or(Distribution{});
     filter.bytes_per_second = step[bytes_key];
     filter.queue_bytes = step[queue_key];
-    call.is_skipped = call.lacks_target;
+    if (call.lacks_target) call.skip(missing_targets_text(step));
     if (!call.is_skipped) call.world.filters.add(call.world, std::move(filter), step.lasting);
 }
 
@@ -145,8 +150,10 @@ constexpr Verb link_rows[]{
                 "lasts until `heal`",
      .impact = Impact::partition,
      .action = partition_machines,
-     .real = [](Invocation& call,
-                RealCluster& real) { call.is_skipped = !real.partition(call.step); },
+     .real =
+         [](Invocation& call, RealCluster& real) {
+             if (!real.partition(call.step)) call.skip("one side had no machine");
+         },
      .draws = {{3, "peers", "partition, target: <<@server>|minority>, for: <@time>", 7},
                {2, "peers", "partition, from: <@server>, to: <servers|<@server>>, for: <@time>", 8},
                {5, "", "partition, target: <@node>, for: <@time>", 19},

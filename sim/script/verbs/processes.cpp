@@ -7,7 +7,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Duration usual_pause = 1s;
+constexpr Duration usual_pause = 1s, usual_reboot = 30s;
 
 constexpr StepKey<read_word<change_mode_words>> mode_key{"mode"};
 constexpr StepKey<read_number<1, 1'000'000'000>> point_key{"point"};
@@ -25,6 +25,12 @@ void lose_node(Invocation& call) {
     if (call.step[exclusive_key] != false)
         call.faults().keep_dead(call.world, call.machine, call.step.restart);
     call.faults().lose_node(call.world, call.number(), call.step.restart);
+}
+
+void reboot_machine(Invocation& call) {
+    const Duration downtime = call.step.restart.value_or(usual_reboot);
+    if (call.is_on_node()) return call.faults().switch_off(call.world, call.number(), downtime);
+    call.faults().crash_for(call.world, call.machine, Persist::all, downtime);
 }
 
 void kill_server(Invocation& call) {
@@ -72,8 +78,9 @@ void crash_after_append(Invocation& call) {
 }
 
 void pause_agent(Invocation& call) {
-    call.has_effect =
-        MachineFaults::pause(call.world, call.machine, call.step.lasting.value_or(usual_pause));
+    call.note_effect(
+        MachineFaults::pause(call.world, call.machine, call.step.lasting.value_or(usual_pause)),
+        "the agent was down");
 }
 
 void move_server(Invocation& call) {
@@ -90,7 +97,8 @@ void move_node(Invocation& call) {
 void plan_crash(Invocation& call) {
     Hardware& hardware = call.world.hardware[call.machine];
     hardware.planned_crash = {call.step[point_key], call.step[keep_key], call.downtime()};
-    call.has_effect = call.step[point_key] > hardware.crash_points;
+    call.note_effect(call.step[point_key] > hardware.crash_points,
+                     "the machine had already passed that crash point");
 }
 
 // The step has no effect if no task runs, and those that start later stay healthy.
@@ -100,7 +108,8 @@ void change_templates(Invocation& call) {
         node.driver.change_templates(call.world, step[job_key], step.lasting.value_or(Duration{}),
                                      step[mode_key], step[broken_key]);
     }
-    call.has_effect = step[broken_key] || call.world.census.tasks_of(step[job_key]) > 0;
+    call.note_effect(step[broken_key] || call.world.census.tasks_of(step[job_key]) > 0,
+                     "no task of the job was running");
 }
 
 void fill_server_disk(Invocation& call) {
@@ -123,6 +132,16 @@ constexpr Verb process_rows[]{
                {1, "", "crash, target: servers, restart: <@time>, persist: <any|none>", 2},
                {4, "", "crash, target: <@node>, restart: <@time>", 21}},
      .trials = {{Trial::cluster, "crash, target: leader, restart: 3s", 9}}},
+    {.form = {"reboot", Actors::both, {"restart", "for", "gap"}},
+     .summary = "The machine goes down, a node with its tasks, and is back after 30s. `for` is a "
+                "synonym of `restart`",
+     .action = reboot_machine,
+     .real =
+         [](Invocation& call, RealCluster& real) {
+             real.end_agent(call.machine, AgentEnd::crash,
+                            call.step.restart.value_or(usual_reboot));
+         },
+     .not_drawn = "`crash` with `restart` does the same"},
     {.form = {"kill", Actors::both, {"restart", persist_key, "gap", exclusive_key}},
      .summary = "The agent process is killed. A server's connections close, so its followers elect "
                 "at once. On a node, the tasks keep running and the agent restarts after 1s",
@@ -236,7 +255,8 @@ constexpr Verb exit_rows[]{
      .action =
          [](Invocation& call) {
              const auto code = static_cast<int>(call.step[code_key]);
-             call.has_effect = call.node().tasks.exit_all(call.world, code);
+             call.note_effect(call.node().tasks.exit_all(call.world, code),
+                              "no task ran on the node");
          },
      .trials = {{Trial::node, "exit-tasks, code: 1", 13},
                 {Trial::node, "exit-tasks, code: 0", 14}}},

@@ -21,15 +21,17 @@ constexpr StepKey<read_flag> force_key{"force"};
 constexpr StepKey<read_text> task_name_key{"task"};
 constexpr StepKey<read_flag> all_tasks_key{"all_tasks"};
 
+constexpr const char* no_allocation = "the agent was down, or had no allocation";
+
 void abandon_cluster(Invocation& call) {
-    call.has_effect = call.node().agent_runs();
+    call.note_effect(call.node().agent_runs(), "the agent was down");
     call.node().requests.abandon_cluster(call.world);
 }
 
 // A request about a node is not repeated, because it may be wrong a moment later.
 void send_once(Invocation& call, schema::Request request) {
     const ServerProcess* const leader = call.world.leader();
-    call.has_effect = leader != nullptr;
+    call.note_effect(leader != nullptr, "there was no leader");
     if (leader == nullptr) return;
     request.mutable_authentication()->mutable_vouched()->set_server(true);
     call.world.requests.ask(call.world, std::nullopt, leader->number(),
@@ -38,8 +40,9 @@ void send_once(Invocation& call, schema::Request request) {
 }
 
 void stop_allocations(Invocation& call) {
-    call.has_effect = false;
     const ServerProcess* const leader = call.world.leader();
+    call.note_effect(
+        false, leader == nullptr ? "there was no leader" : "the node had no allocation to stop");
     if (leader == nullptr) return;
     std::vector<schema::Request> requests;
     for (const state::AllocationPtr& row : leader->view().allocations_on(call.node().id())) {
@@ -54,8 +57,12 @@ void stop_allocations(Invocation& call) {
 }
 
 void end_wait(Invocation& call) {
-    call.is_skipped = !call.world.part<WaitOperator>().end_wait(call.world, call.step[job_key],
-                                                                call.step[wait_kind_key]);
+    World& world = call.world;
+    if (world.part<WaitOperator>().end_wait(world, call.step[job_key], call.step[wait_kind_key]))
+        return;
+    call.skip(offers_remedies(world)
+                  ? "there was no such wait"
+                  : "there was no leader, or a machine ran an earlier release or level");
 }
 
 void purge_node(Invocation& call) {
@@ -67,7 +74,7 @@ void purge_node(Invocation& call) {
 void fence_node(Invocation& call) {
     schema::Request request;
     request.set_fence_node(call.node().id().raw());
-    call.has_effect = false;
+    call.note_effect(false, "the node's machine was not off; crash it first");
     if (call.node().lost()) send_once(call, std::move(request));
 }
 
@@ -119,8 +126,9 @@ constexpr Verb recovery_rows[]{
      .summary = "An operator restarts every allocation on the node",
      .action =
          [](Invocation& call) {
-             call.has_effect = call.node().requests.restart_tasks(
-                 call.world, call.step[task_name_key], call.step[all_tasks_key]);
+             call.note_effect(call.node().requests.restart_tasks(
+                                  call.world, call.step[task_name_key], call.step[all_tasks_key]),
+                              no_allocation);
          },
      .draws = {{20, "prestart", "restart-tasks, target: nodes, all_tasks: true", 33},
                {1, "", "restart-tasks, target: <@node>, all_tasks: true", 71}},
@@ -130,8 +138,9 @@ constexpr Verb recovery_rows[]{
      .summary = "An operator sends a signal to every allocation on the node",
      .action =
          [](Invocation& call) {
-             call.has_effect =
-                 call.node().requests.signal_tasks(call.world, call.step[task_name_key]);
+             call.note_effect(
+                 call.node().requests.signal_tasks(call.world, call.step[task_name_key]),
+                 no_allocation);
          },
      .trials = {{Trial::node, "signal-tasks", 10}}},
     {.form = {"pause-tasks", Actors::nodes, {task_name_key, "for", "gap"}},
@@ -139,8 +148,9 @@ constexpr Verb recovery_rows[]{
      .impact = Impact::task_pause,
      .action =
          [](Invocation& call) {
-             call.has_effect = call.node().requests.pause_tasks(
-                 call.world, call.step[task_name_key], call.lasting());
+             call.note_effect(call.node().requests.pause_tasks(call.world, call.step[task_name_key],
+                                                               call.lasting()),
+                              no_allocation);
          },
      .draws = {{1, "", "pause-tasks, target: <@node>, for: <@time>", 37}},
      .trials = {{Trial::node, "pause-tasks, for: 10s", 11}}},
@@ -150,7 +160,7 @@ constexpr Verb recovery_rows[]{
      .impact = Impact::allocation_collection,
      .action =
          [](Invocation& call) {
-             call.has_effect = call.node().requests.collect_allocations(call.world);
+             call.note_effect(call.node().requests.collect_allocations(call.world), no_allocation);
          },
      .draws = {{2, "", "collect-allocations, target: <@node>", 38}},
      .trials = {{Trial::node, "collect-allocations", 12}}},
@@ -158,7 +168,8 @@ constexpr Verb recovery_rows[]{
      .summary = "An operator has the node renew its own identity",
      .action =
          [](Invocation& call) {
-             call.has_effect = call.node().requests.renew_identity(call.world);
+             call.note_effect(call.node().requests.renew_identity(call.world),
+                              "the agent was down, or ran an earlier release");
          }},
 };
 

@@ -1,4 +1,5 @@
 // The verbs with which an operator decides whether, where and how much the scheduler places.
+#include "engine/base/strings.hpp"
 #include "engine/scheduler/rebalance/rebalance.hpp"
 #include "engine/schema/request.pb.h"
 #include "sim/script/verbs/real_cluster.hpp"
@@ -81,12 +82,13 @@ server::RequestPtr deletion_of_pending(Invocation& call) {
     for (const auto& one : call.view->evaluations_of(call.world.key_of(call.step[job_key]))) {
         if (one->status() == "pending") pending.push_back(state::to_uuid(one->id()));
     }
-    return pending.empty() ? nullptr : delete_evaluations_request(pending);
+    if (pending.empty()) return call.skip("the job had no pending evaluation");
+    return delete_evaluations_request(pending);
 }
 
 template <bool allows>
 server::RequestPtr overlap_request(Invocation& call) {
-    if (call.view == nullptr) return nullptr;
+    if (call.view == nullptr) return call.skip("no server was running");
     auto request = std::make_shared<schema::Request>();
     edit_scheduler(*call.view, *request).set_allow_overlap(allows);
     return request;
@@ -116,20 +118,23 @@ server::RequestPtr quota_deletion(Invocation& call) {
     return request;
 }
 
-// Returns null if no move would help.
 server::RequestPtr rebalance_request(Invocation& call) {
-    if (call.view == nullptr) return nullptr;
+    if (call.view == nullptr) return call.skip("no server was running");
     schema::RebalanceQuery query;
     if (!call.step[goal_key].empty()) query.add_goals(call.step[goal_key]);
     auto request = std::make_shared<schema::Request>();
     *request->mutable_start_rebalance() = scheduler::plan_rebalance(*call.view, query).value();
-    return request->start_rebalance().moves().empty() ? nullptr : request;
+    const schema::Rebalance& plan = request->start_rebalance();
+    if (!plan.moves().empty()) return request;
+    return call.skip("no move would help" +
+                     (plan.notes().empty() ? "" : ": " + joined(plan.notes(), "; ")));
 }
 
 server::RequestPtr rebalance_cancellation(Invocation& call) {
+    if (call.view == nullptr) return call.skip("no server was running");
     auto request = std::make_shared<schema::Request>();
     request->mutable_cancel_rebalance();
-    return call.view == nullptr ? nullptr : request;
+    return request;
 }
 
 constexpr Verb scheduling_rows[]{

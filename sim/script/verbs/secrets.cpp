@@ -20,12 +20,12 @@ template <Product product>
 constexpr StepKey<read_outage<product>> outage_key{"outage"};
 
 void rotate_root_key(Invocation& call) {
-    call.has_effect = call.server().runs();
+    call.note_effect(call.server().runs(), "the server was down");
     call.world.part<VariableWriters>().rotate_key(call.world, call.machine, call.step[full_key]);
 }
 
 void add_key_file(Invocation& call) {
-    call.has_effect = call.server().keys().add_key_file();
+    call.note_effect(call.server().keys().add_key_file(), "the server already had a key file");
     call.faults().crash_for(call.world, call.machine, Persist::all, call.downtime());
 }
 

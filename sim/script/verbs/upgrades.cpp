@@ -76,7 +76,7 @@ void change_real_version(Invocation& call, RealCluster& real) {
 
 void report_as_lost(Invocation& call) {
     const ServerProcess& suspect = call.server();
-    call.has_effect = suspect.runs();
+    call.note_effect(suspect.runs(), "the server was down");
     for (ServerProcess& other : call.world.servers) {
         if (&other == &suspect) continue;
         other.tell(call.world, server::PeerLost{suspect.raft_id()});

@@ -14,7 +14,7 @@ VerbGroup process_verbs, host_verbs, link_verbs, upgrade_verbs, scheduling_verbs
 VerbTable all_verbs() {
     static const std::vector<const Verb*> table = [] {
         std::vector<const Verb*> verbs;
-        // The error for an unknown verb lists the verbs in this order.
+        // `do: help` lists the verbs in this order.
         for (VerbGroup* const group :
              {process_verbs, host_verbs, link_verbs, upgrade_verbs, scheduling_verbs, job_verbs,
               cluster_verbs, recovery_verbs, disk_error_verbs, secret_verbs, clock_verbs,

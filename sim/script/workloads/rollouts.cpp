@@ -48,6 +48,13 @@ void Rollouts::wish_eligibility(World& world, std::uint32_t node, bool eligible)
                   0});
 }
 
+std::string Rollouts::refusals_text() const {
+    std::string text;
+    for (const auto& [mark, error] : errors_)
+        text += "\n  the servers have refused a step (" + mark + "): " + error;
+    return text;
+}
+
 void Rollouts::begin(World& world, Wish wish) {
     open_.insert_or_assign(++wishes_, std::move(wish));
     ask(world, wishes_);
@@ -81,6 +88,7 @@ void Rollouts::answered(World& world, std::uint64_t number, const Answer& answer
     }
     if (granted || is_refusal(world, answer)) {
         world.marks.add_decision(wish.mark, !granted);
+        if (!granted) note_refusal(wish.mark, answer.response->failure().message());
         if (granted && wish.release_after) {
             world.after(*wish.release_after, [](World& later) {
                 later.part<Rollouts>().begin(

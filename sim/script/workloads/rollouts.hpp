@@ -31,6 +31,9 @@ public:
     // Every wish has been decided. What became of it is a mark: "deployment.promoted", or the
     // same with ".refused".
     [[nodiscard]] bool settled() const { return open_.empty(); }
+    void note_refusal(MarkName mark, const std::string& error) { errors_[mark.text()] = error; }
+    // Returns the latest error for each kind of request. Each line begins with a newline.
+    [[nodiscard]] std::string refusals_text() const;
 
 private:
     struct Wish {
@@ -50,6 +53,7 @@ private:
     std::uint64_t wishes_ = 0;
     std::map<std::string, std::uint64_t> scaled_at_;  // by job: the index of its latest count
     std::map<std::uint64_t, Wish> open_;
+    std::map<std::string, std::string> errors_;  // by mark
 };
 
 }  // namespace drover::sim

@@ -5,6 +5,7 @@
 #include "engine/base/ensure.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/request.pb.h"
+#include "sim/scenario/reader/job_file.hpp"
 #include "sim/script/workloads/backups.hpp"
 #include "sim/script/workloads/job_builder.hpp"
 #include "sim/script/workloads/job_edits.hpp"
@@ -102,6 +103,14 @@ void Workload::wish(World& world, std::size_t load) {
 
 void Workload::register_again(World& world, const std::string& job, const JobUpdate& update) {
     const std::size_t load = load_of(job);
+    if (update.file) {
+        jobs_[load].file = update.file;
+        ++jobs_[load].files;
+        jobs_[load].count = update.file->count;
+        jobs_[load].pool = update.file->pool;
+        jobs_[load].edits.clear();
+    }
+    jobs_[load].unhealthy = update.is_unhealthy;
     jobs_[load].count = update.count.value_or(jobs_[load].count);
     jobs_[load].stopped = false;
     if (update.is_in_place || !update.change.empty()) ++jobs_[load].in_place;
@@ -136,12 +145,13 @@ void Workload::try_job(World& world, std::size_t load, std::uint64_t revision) {
     const JobState& job = jobs_[load];
     if (revision != job.revision) return;  // a newer wish has replaced this one
     const Uuid id = Uuid::mint(world.wall(), prng_);
-    JobLoad told = scenario_->jobs[load];
+    JobLoad told = job.file ? *job.file : scenario_->jobs[load];
+    if (job.unhealthy) told = unhealthy_version(told);
+    const std::uint64_t of_tasks = revision - job.in_place - job.files;
     told.pool = job.pool;
     auto request = job.stopped ? deregister_request(id, {told.namespace_, told.id}, job.purged)
                                : changed_in_place(register_request(id, told, job.count,
-                                                                   revision - job.in_place,
-                                                                   job.broken),
+                                                                   of_tasks, job.broken),
                                                   job.in_place);
     if (!job.stopped) request = edited(std::move(request), job.edits);
     if (told.spec && !job.stopped && lacks_names(world, told)) {

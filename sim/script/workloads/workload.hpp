@@ -26,6 +26,8 @@ struct JobUpdate {
     std::string change{};  // the only attribute that changes
     bool is_broken{};      // its tasks fail
     bool is_in_place{};    // the change replaces no task
+    bool is_unhealthy{};   // its tasks fail their checks
+    std::shared_ptr<const JobLoad> file{};  // null: it keeps its job file, if it has one
 };
 
 class Workload final : public Part {
@@ -71,6 +73,9 @@ private:
         bool broken{};
         std::map<std::string, std::int32_t> edits;  // see job_edits.hpp
         std::string pool;  // of the next registration
+        bool unhealthy{};
+        std::shared_ptr<const JobLoad> file;  // the latest one that a step has submitted
+        std::uint64_t files{};  // so many of the revisions differ only by what their file says
     };
     struct RegisterClient {
         std::uint32_t number{};

@@ -1,5 +1,6 @@
 #include "sim/tools/real/real_operator.hpp"
 
+#include "engine/base/strings.hpp"
 #include "engine/jobspec/jobspec.hpp"
 #include "engine/schema/json.hpp"
 #include "engine/schema/request.pb.h"
@@ -38,7 +39,7 @@ void RealOperator::register_periodically(const std::string& id) {
 void RealOperator::register_job(JobState& job) {
     const auto request =
         changed_in_place(register_request({}, job.load, job.load.count,
-                                          ++job.revision - job.in_place, job.is_broken),
+                                          ++job.revision - job.in_place - job.files, job.is_broken),
                          job.in_place);
     schema::Job spec = with_real_tasks(request->register_job().job());
     jobspec::canonicalise(spec, {.namespace_ = job.load.namespace_});
@@ -55,10 +56,18 @@ void RealOperator::replace_registration(Waiting request) {
 
 void RealOperator::register_again(const std::string& id, const JobUpdate& update) {
     JobState& job = jobs_.at(id);
+    if (update.file) {
+        if (update.file->pool != job.load.pool && !is_one_of(update.file->pool, {"default", "all"}))
+            enqueue(name_call("node/pool", update.file->pool, "PUT"), "write.acknowledged");
+        job.load.spec = update.file->spec;
+        job.load.count = update.file->count;
+        job.load.pool = update.file->pool;
+        ++job.files;
+    }
     job.load.count = update.count.value_or(job.load.count);
     if (!update.pool.empty()) job.load.pool = update.pool;
     if (update.is_in_place) ++job.in_place;
-    job.is_broken = update.is_broken;
+    job.is_broken = update.is_broken || update.is_unhealthy;  // no real task has checks
     register_job(job);
 }
 

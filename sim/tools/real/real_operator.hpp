@@ -33,7 +33,7 @@ private:
     };
     struct JobState {
         JobLoad load;
-        std::uint64_t revision{}, in_place{};
+        std::uint64_t revision{}, in_place{}, files{};
         bool is_broken{};
     };
     void register_periodically(const std::string& id);

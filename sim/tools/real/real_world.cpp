@@ -151,7 +151,7 @@ std::int64_t RealWorld::real_server_fact(std::string_view name, std::string_view
 }
 
 std::int64_t RealWorld::fact(std::string_view name, std::string_view argument) const {
-    if (name == "mark" || name == "count") return World::fact(name, argument);
+    if (name == "mark" || name == "count" || name == "time") return World::fact(name, argument);
     if (name == "tasks.running") return tasks_.running(argument);
     if (name == "servers.up") return std::ssize(roles_.running);
     if (name.starts_with("server.")) return real_server_fact(name, argument);

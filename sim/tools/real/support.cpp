@@ -2,6 +2,7 @@
 
 #include "engine/base/strings.hpp"
 #include "engine/schema/request.pb.h"
+#include "sim/checks/placement/stored_job.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/scenario/reader/step_keys.hpp"
 #include "sim/scenario/task_environment.hpp"
@@ -56,7 +57,7 @@ public:
         refuse_if(step[acl_key].has_value(), "ACLs");
         replace_if(step[persist_key] == Persist::none, "persist: none");
         replace_if(step[exclusive_key] == false, "exclusive: false");
-        replace_if(step.values.contains("change"), "the change of register-job");
+        replace_if(!step[StepKey<read_text>{"change"}].empty(), "the change of register-job");
         if (step.when) add(*step.when);
     }
 
@@ -127,6 +128,11 @@ RealSupport real_support(const Scenario& scenario) {
         for (const auto& group : request->register_job().job().task_groups()) {
             check.add(group);
             allocations += static_cast<std::uint64_t>(group.count());
+        }
+        for (const auto& later : load.later_specs) {
+            for (const auto& group : later->task_groups()) check.add(group);
+            check.refuse_if(desired_count(*later) > real_allocations_max,
+                            "more than 1000 allocations");
         }
     }
     check.refuse_if(allocations > real_allocations_max, "more than 1000 allocations");

@@ -10,9 +10,17 @@ namespace drover::sim {
 
 bool NodeChecks::passes(const World& world, const Uuid& allocation) const {
     const Instant now = world.now();
-    const auto* const task = world.nodes[node_].tasks.running_of(allocation);
-    return task != nullptr && now >= task->ready_at && (!task->hangs_at || now < *task->hangs_at) &&
-           now >= fail_until_;
+    const auto& tasks = world.nodes[node_].tasks.all();
+    bool has_task = false;
+    // Any task may be the one that listens. A Connect proxy beside others has a check of its own.
+    for (auto at = tasks.lower_bound({allocation, "", 0});
+         at != tasks.end() && at->first.allocation == allocation; ++at) {
+        const NodeTasks::Task& task = at->second;
+        if (!task.running || (has_task && at->first.task.starts_with("connect-proxy-"))) continue;
+        if (now < task.ready_at || (task.hangs_at && now >= *task.hangs_at)) return false;
+        has_task = true;
+    }
+    return has_task && now >= fail_until_;
 }
 
 void NodeChecks::fail(World& world, Duration lasting) {

@@ -1,5 +1,5 @@
 // Tests that docs/simulator/scenario-reference.md and the scenario reader agree on all keys, types
-// and defaults. The test gets the reader's keys from its error for an unknown key, which lists the
+// and defaults. The test gets the reader's keys from its error for the key `help`, which lists the
 // valid keys. In the page, a heading such as "### `load.job`" gives the path of a section in the
 // file.
 #include <gtest/gtest.h>
@@ -165,7 +165,7 @@ Words list_after(const std::string& message, const std::string& heading) {
 std::map<std::string, std::size_t> keys_at(const std::string& place) {
     std::map<std::string, std::size_t> keys;
     for (std::size_t kind = 0; kind < companions_at(place).size(); ++kind) {
-        const std::string error_text = answer(file_with(place, nonsense, "1", kind));
+        const std::string error_text = answer(file_with(place, "help", "1", kind));
         const Words known = list_after(error_text, "known here: ");
         EXPECT_FALSE(known.empty()) << place << ": " << error_text;
         for (const auto& key : known) keys.try_emplace(key, kind);
@@ -175,7 +175,7 @@ std::map<std::string, std::size_t> keys_at(const std::string& place) {
 
 bool has_keys(const std::string& place, const std::string& key, std::size_t kind) {
     const std::string scalar = answer(file_with(place, key, nonsense, kind));
-    const std::string mapping = answer(file_with(place, key, "{zzzzzz: 1}", kind));
+    const std::string mapping = answer(file_with(place, key, "{help: 1}", kind));
     return scalar.find("must be a mapping") != scalar.npos ||
            scalar.find("must be a list of steps") != scalar.npos ||
            mapping.find("known here") != mapping.npos ||
@@ -244,7 +244,7 @@ TEST(ScenarioReference, gives_the_type_of_each_key) {
             EXPECT_TRUE(type.empty() || row.cells.at(1) == type)
                 << place << "." << key << " takes: " << type;
             const Words words =
-                list_after(answer(file_with(place, key, nonsense, keys.at(key))), "; known: ");
+                list_after(answer(file_with(place, key, "help", keys.at(key))), "; known: ");
             const bool has_its_own_table =
                 key == "do" || key == "families" || place == "load.job.tasks";
             if (!words.empty() && !has_its_own_table && !row.cells[1].contains("condition"))
