@@ -3,6 +3,8 @@ install(CODE "set(CMAKE_INSTALL_DO_STRIP ON)")  # what is for the debugger names
 install(TARGETS drover sim DESTINATION bin)
 # Every release has installed its scenarios in one folder, and users' scripts name those paths.
 file(GLOB_RECURSE scenarios CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/scenarios/*.yaml)
+list(FILTER scenarios EXCLUDE REGEX "/scenarios/examples/[^/]*$")
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/scenarios/examples DESTINATION share/drover)  # with their job files
 install(FILES ${scenarios} DESTINATION share/drover/scenarios)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs/ DESTINATION share/doc/drover FILES_MATCHING PATTERN *.md
         PATTERN writer EXCLUDE)

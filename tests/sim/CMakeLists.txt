@@ -10,6 +10,7 @@ add_dependencies(sim_bench sim)
 target_compile_definitions(sim_bench PRIVATE DROVER_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
 add_test(NAME sim_commands_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cli/commands_test $<TARGET_FILE:sim>)
+add_test(NAME sim_guide_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cli/guide_test $<TARGET_FILE:sim>)
 add_test(NAME timeline_page_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools/timeline/page_test $<TARGET_FILE:sim>)
 add_test(NAME timeline_page_test_long COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools/timeline/page_test $<TARGET_FILE:sim> CONFIGURATIONS long)
 set_tests_properties(timeline_page_test timeline_page_test_long PROPERTIES SKIP_RETURN_CODE 77)
