@@ -12,6 +12,9 @@
 namespace drover::sim {
 namespace {
 
+constexpr const char* start_hint =
+    "\n  it was false from the start; to let the cluster start first, write time > 30s -> P";
+
 // Returns a line with the value of each fact in the assertion.
 std::string values_seen(const Facts& facts, const Assertion& assertion) {
     std::set<std::string> values = assertion.conclusion.values_in(facts);
@@ -112,9 +115,12 @@ void Assertions::look_always(World& world, const Facts& facts) {
         const bool unmet =
             (!one.premise || one.premise->holds(facts)) && !one.conclusion.holds(facts);
         if (unmet && (!since || too_long)) unmet_values_[i] = values_seen(facts, one);
-        if ((too_long || (unmet && one.within.count() == 0)) && !world.failure())
+        if ((too_long || (unmet && one.within.count() == 0)) && !world.failure()) {
+            const bool is_from_start = since.value_or(world.now()) == Instant{};
             world.fail("always", "did not hold: " + one.text + unmet_values_[i] +
-                                     tell_jobs(world, one.conclusion));
+                                     tell_jobs(world, one.conclusion) +
+                                     (is_from_start ? start_hint : ""));
+        }
         since = unmet ? std::optional{since.value_or(world.now())} : std::nullopt;
     }
 }

@@ -24,11 +24,13 @@ std::string describe_task(const client::TaskSummary& task) {
     return text + ", " + event.type() + ": " + event.display_message();
 }
 
-// If the servers do not see the allocation as running, describes its status on the node's agent.
+// Describes the allocation on its node, unless the servers rightly see it as running.
 std::string describe_on_agent(const World& world, const state::AllocationRow& row) {
-    if (row.client_status == state::ClientStatus::running) return {};
     for (const auto& node : world.nodes) {
-        if (node.id() == row.node_id) return describe_agent_view(node, row.id);
+        if (node.id() != row.node_id) continue;
+        if (row.client_status != state::ClientStatus::running)
+            return describe_agent_view(node, row.id);
+        if (node.lost()) return "; but " + node.name() + " is off, and the servers do not know yet";
     }
     return {};
 }

@@ -223,9 +223,11 @@ private:
         const bool needs_argument = form->about != FactArgument::nothing;
         if (needs_argument != (has_argument && !argument.empty())) {
             at_ = begin;
+            const char* const example = form->about == FactArgument::job ? "(JOB)" : "(...)";
             return refuse(
                 "\"" + name +
-                (needs_argument ? "\" needs an argument in parentheses" : "\" takes no argument"));
+                (needs_argument ? "\" needs an argument in parentheses, as in " + name + example
+                                : "\" takes no argument"));
         }
         return make({Expression::Kind::fact, 0, form, std::move(name), std::move(argument), nullptr,
                      nullptr});

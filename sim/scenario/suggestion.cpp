@@ -37,13 +37,15 @@ restore = restore-snapshot
 gc = collect-garbage
 kill-task kill-tasks crash-task crash-tasks kill-alloc fail-task oom = exit-tasks
 action verb = do
-duration downtime lasting until length = for
+duration downtime lasting until length = for phases
 time start start-at = at
 if on condition = when
 interval stagger spacing delay wait = gap
 timeout = deadline converge
 node nodes machine server on = target
-replicas instances size = count
+replicas instances size to = count
+force = deadline
+all everything = nodes servers
 memory ram = mem
 mem ram = memory
 cores cpus = cpu
@@ -60,7 +62,7 @@ once reached = sometimes
 clients workers = nodes
 unhealthy health never-healthy fails-checks = healthy
 crash crashes crashing fail fails failing = broken
-runtime run-time duration = run_for
+runtime run-time duration crash-after exit-after fail-after = run_for
 startup startup-time start-time healthy-after = ready_after
 shutdown-time stop-after = stop_time
 now clock elapsed t = time
@@ -138,11 +140,15 @@ Names nearest(std::string_view word, const Names& known) {
     }
     if (!names.empty()) return names;
     if (const auto meant = closest(word, known)) return {*meant};
-    names = with_most_parts_of(word, known);
-    // The right family helps even if the rest is unknown, as in "nodes.down".
-    const std::size_t dot = word.rfind('.');
-    return names.empty() ? near_names(dot == word.npos ? word : word.substr(0, dot + 1), known)
-                         : names;
+    return with_most_parts_of(word, known);
+}
+
+// Returns the names that begin like "alloc.restarts", up to its last dot.
+Names family_of(std::string_view word, Names known) {
+    const std::string_view family = word.substr(0, word.rfind('.') + 1);
+    std::erase_if(known,
+                  [&](const auto& name) { return family.empty() || !name.starts_with(family); });
+    return known;
 }
 
 }  // namespace
@@ -155,7 +161,11 @@ std::string suggest(std::string_view word, const Names& known, std::string_view 
         return "; " + std::string{heading} + ": " + joined(known, ", ");
     const std::string way_to_list =
         "write help in its place to list all " + std::to_string(known.size());
-    if (near.empty()) return "; " + way_to_list;
+    if (near.empty()) {
+        const Names family = family_of(word, known);
+        if (family.empty() || family.size() > listed_max) return "; " + way_to_list;
+        return "; there are " + joined(family, ", ");
+    }
     const bool has_more = near.size() > guesses_max;
     if (has_more) near.resize(guesses_max);
     return "; did you mean \"" + joined(near, "\" or \"") + "\"?" +

@@ -73,6 +73,8 @@ std::string suggest_target(const std::string& written) {
     std::ranges::replace_if(
         plain, [](char c) { return std::string_view{"()[]=:;,"}.contains(c); }, ' ');
     if (!plain.contains(' ') && plain.contains('-')) plain[plain.rfind('-')] = ' ';
+    const std::size_t number = plain.find_last_not_of("0123456789") + 1;
+    if (!plain.contains(' ')) plain.insert(number, " ");
     const auto words = split<std::string>(plain, ' ', EmptyParts::skip);
     const auto has = [&](std::initializer_list<std::string_view> names) {
         return words.size() > 1 && std::any_of(words.begin(), words.end() - 1,

@@ -51,6 +51,8 @@ void check_job(const Scenario& scenario, std::string_view job, Position position
     if (is_loaded(scenario, job)) return;
     std::vector<std::string> known;
     for (const auto& load : scenario.jobs) known.push_back(load.id);
+    if (job.ends_with(".hcl") || job.ends_with(".nomad") || job.ends_with(".json"))
+        throw ReadingError{position, "write the job's id here; register-job takes a path as file"};
     throw ReadingError{position, "no job under load has the id \"" + std::string{job} + "\"" +
                                      suggest(job, known)};
 }
@@ -243,6 +245,8 @@ void check_target(const Scenario& scenario, const Selector& target, Position pos
         case Kind::rack:
             if (has_nodes_in(scenario, target)) return;
             throw ReadingError{position, "no node is in " + target.place +
+                                             "; cluster.nodes sets the " +
+                                             (target.kind == Kind::rack ? "rack" : "datacenter") +
                                              suggest(target.place, places_of(scenario, target))};
         case Kind::server_datacenter:
         case Kind::site:

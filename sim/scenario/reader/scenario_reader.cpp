@@ -373,6 +373,8 @@ void read_load(const YAML::Node& item, Scenario& scenario) {
 
 void read_phase(const YAML::Node& item, Phases& phases) {
     Section section{item, "phases"};
+    if (!section.has("name"))
+        section.refuse("name", "it is missing; write phases: [{name: chaos, for: 5m}]");
     const std::string name = section.required_text("name");
     if (name == "chaos") {
         auto& rounds = phases.later_rounds;

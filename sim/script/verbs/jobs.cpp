@@ -17,6 +17,13 @@ std::string read_changed_attribute(const StepInput& in) {
     return in.section.choice(in.key, attributes).value_or("");
 }
 
+std::string read_updated_job(const StepInput& in) {
+    if (in.section.has(in.key) && in.section.child(in.key).IsMap())
+        in.refuse("write these keys beside do, as in {do: register-job, file: api.hcl}");
+    return read_text(in);
+}
+
+constexpr StepKey<read_updated_job> updated_job_key{job_key.name};
 constexpr StepKey<read_changed_attribute> change_key{"change"};
 constexpr StepKey<read_flag> in_place_key{"in_place"};
 constexpr StepKey<read_optional_flag> healthy_key{"healthy"};
@@ -155,9 +162,9 @@ server::RequestPtr mark_health(Invocation& call) {
 constexpr Verb job_rows[]{
     {.form = {"register-job",
               Actors::nobody,
-              {job_key, file_key, "hcl", "vars", "var_files", healthy_key, broken_key, "run_for",
-               "exit_code", "ready_after", "hangs_after", "stop_time", "needs_variable", "tasks",
-               "may_wait", pool_key, count_key, in_place_key, change_key}},
+              {updated_job_key, file_key, "hcl", "vars", "var_files", healthy_key, broken_key,
+               "run_for", "exit_code", "ready_after", "hangs_after", "stop_time", "needs_variable",
+               "tasks", "may_wait", pool_key, count_key, in_place_key, change_key}},
      .summary = "Registers [a new version](#updates) of the job",
      .check =
          [](const StepInput& in) {

@@ -142,7 +142,7 @@ constexpr Verb process_rows[]{
                             call.step.restart.value_or(usual_reboot));
          },
      .not_drawn = "`crash` with `restart` does the same"},
-    {.form = {"kill", Actors::both, {"restart", persist_key, "gap", exclusive_key}},
+    {.form = {"kill", Actors::both, {"restart", "for", persist_key, "gap", exclusive_key}},
      .summary = "The agent process is killed. A server's connections close, so its followers elect "
                 "at once. On a node, the tasks keep running and the agent restarts after 1s",
      .action = kill_server,
@@ -151,7 +151,7 @@ constexpr Verb process_rows[]{
      .draws = {{3, "", "kill, target: <<@server>|leader>, restart: <<10..3000>ms|<@time>>", 3},
                {5, "", "kill, target: <@node>, restart: <<10..3000>ms|<10..3000>ms|<@time>>", 22}},
      .trials = {{Trial::node, "kill, restart: 1s", 16}, {Trial::node, "kill, restart: 45s", 17}}},
-    {.form = {"stop", Actors::both, {"restart", "gap"}},
+    {.form = {"stop", Actors::both, {"restart", "for", "gap"}},
      .summary = "The agent shuts down gracefully, and a leader transfers leadership first. On a "
                 "node, `stop` is the same as `kill`",
      .action = stop_server<false>,
