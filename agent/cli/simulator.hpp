@@ -13,6 +13,10 @@ inline constexpr int simulation_error = 2;  // as in `sim`
 
 inline constexpr FlagSpec max_outage_flag{
     "max-outage", true, "how long a service may have no instance in a what-if (default: 1m)"};
+inline constexpr FlagSpec assume_broken_flag{
+    "assume-broken", true,
+    "in a what-if, assume that the new version `crashes` or stays `unhealthy`, and show what the "
+    "rollback costs"};
 inline constexpr FlagSpec what_if_flag{
     "what-if", false, "only predict the result, with the exit codes of `operator what-if`"};
 

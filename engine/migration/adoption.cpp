@@ -21,7 +21,7 @@ TaskRecord task_record(const schema::TaskState& task, const Adoption::Process& p
         record.set_handle_attempt(1);
         record.set_driver(process.handle.driver);
         record.set_handle(process.handle.opaque);
-        record.set_is_adopted(true);
+        record.set_is_adopted(process.is_foreign);
         if (!process.network.address().empty()) *record.mutable_network() = process.network;
     }
     if (status_of(task) == schema::TaskStatus::dead) record.set_stage(TaskRecord::ENDED);

@@ -16,6 +16,7 @@ public:
     struct Process {
         client::TaskHandle handle{};  // has no driver if the task was never started
         schema::DriverNetwork network{};
+        bool is_foreign{true};  // another orchestrator has started it
     };
     using FindProcess = std::function<Process(const schema::TaskState&)>;
     // Shares the stored form of each job between the nodes of a simulated cluster.

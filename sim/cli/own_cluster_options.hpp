@@ -46,6 +46,9 @@ inline void describe_what_if(CLI::App& app, Arguments& arguments) {
     change("--lose-server", question.lost_servers, "lose the server with this name");
     change("--drain", question.drained_nodes, "drain the node with this name or ID");
     change("--run", question.job_files, "run this job file");
+    command.add_option("--assume-broken", question.assumed_broken,
+                       "assume that the new version in --run `crashes` or stays `unhealthy`, and "
+                       "show what the rollback costs");
     change("--scale", question.scalings, "JOB=COUNT or JOB/GROUP=COUNT");
     change("--add-nodes", question.new_nodes, "NODE=COUNT adds empty nodes like this one");
     change("--rebalance", question.rebalance_goals,

@@ -26,6 +26,9 @@ void copy_table(const state::Tables& from, state::TableWriter& to) {
 }
 
 void copy_allocations(const state::StateView& from, Scrubber& scrubber, state::TableWriter& to) {
+    // The events of these allocations of each group show how long its tasks take to start.
+    constexpr int timed_allocations_max = 8;
+    std::map<std::pair<const schema::Job*, std::string>, int> timed;
     std::map<state::AllocationJobKey, state::JobPtr> jobs;
     for (const auto& row : from.allocations()) {
         state::JobPtr& job = jobs[state::job_key_of(*row)];
@@ -33,8 +36,10 @@ void copy_allocations(const state::StateView& from, Scrubber& scrubber, state::T
         schema::Allocation copy = row->body.unpack();
         // Scores and events are most of a state. Scores matter only after a disconnection.
         if (!state::indexed_group(job, copy.task_group())->has_disconnect()) copy.clear_metrics();
+        const bool is_timed =
+            !row->terminal() && ++timed[{job.get(), copy.task_group()}] <= timed_allocations_max;
         for (schema::TaskState& task : *copy.mutable_task_states()) {
-            if (task.state() == "running") task.clear_events();
+            if (task.state() == "running" && !is_timed) task.clear_events();
         }
         // The simulated agent numbers its reports from the start.
         copy.clear_report_sequence();
@@ -99,6 +104,7 @@ ImportedStatePtr import_state(const Backup& backup, Scrubber scrubber, bool keep
         if (!keeps_hold) settings->clear_held();
         to.set_scheduler_configuration(std::move(settings));
     }
+    scrubber.dependencies.learn(backup.view, backup.is_imported);
     for (const auto& job : backup.view.jobs()) to.put<state::Jobs>(scrubber.job(job));
     for (const auto& job : from.of<state::JobVersions>().all())
         to.put<state::JobVersions>(scrubber.job(job));

@@ -22,6 +22,7 @@ struct Backup {
     state::StateView view;
     raft::SnapshotMeta meta;
     std::string release;
+    bool is_imported{};  // it comes from a state file, and has no secrets
 };
 
 struct ImportedState {

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "engine/base/strings.hpp"
 #include "engine/jobspec/jobspec.hpp"
 #include "engine/scheduler/feasible/node_class.hpp"
 #include "engine/scheduler/reconcile/changes.hpp"
@@ -10,7 +9,6 @@
 #include "engine/schema/node.pb.h"
 #include "engine/state/rules/group_index.hpp"
 #include "sim/scenario/import/allowlist.hpp"
-#include "sim/scenario/import/dependencies.hpp"
 
 namespace drover::sim {
 namespace {
@@ -30,32 +28,6 @@ void require_secret_providers(schema::Task& task) {
         constraint.set_l_target("${attr.plugins.secrets." + secret.provider() + ".version}");
         constraint.set_operand("is_set");
     }
-}
-
-// Consul is not imported. A check has lost its path and headers, so it becomes a TCP check.
-void simplify(google::protobuf::RepeatedPtrField<schema::Service>& services) {
-    const auto is_external = [](const auto& one) { return one.provider() != "nomad"; };
-    services.erase(std::remove_if(services.begin(), services.end(), is_external), services.end());
-    for (schema::Service& service : services) {
-        auto& checks = *service.mutable_checks();
-        const auto lacks_port = [&](const auto& one) {
-            return one.port_label().empty() && service.port_label().empty();
-        };
-        checks.erase(std::remove_if(checks.begin(), checks.end(), lacks_port), checks.end());
-        for (int number = 0; schema::ServiceCheck& check : checks) {
-            check.set_type("tcp");
-            check.set_name("check-" + std::to_string(++number));
-        }
-    }
-}
-
-void keep_dependencies(const schema::TaskGroup& group, const schema::Task& original,
-                       schema::Task& copy) {
-    const std::string names = joined(services_read_by(original, group), " ");
-    if (names.empty()) return;
-    schema::StringPair& pair = *copy.add_meta();
-    pair.set_key(dependencies_meta_key);
-    pair.set_value(names);
 }
 
 // A snapshot does not say when a batch task ends, so the task keeps its resources. Future launches
@@ -94,15 +66,10 @@ state::JobPtr Scrubber::job(const state::JobPtr& original) {
     for (schema::TaskGroup& group : *job->mutable_task_groups())
         std::ranges::for_each(*group.mutable_tasks(), require_secret_providers);
     keep_allowed_fields(*job);
-    for (auto written = original->task_groups().begin();
-         schema::TaskGroup& group : *job->mutable_task_groups()) {
-        for (int i = 0; i < group.tasks_size(); ++i)
-            keep_dependencies(*written, written->tasks(i), *group.mutable_tasks(i));
-        ++written;
-        simplify(*group.mutable_services());
+    dependencies.keep(*original, *job);
+    for (schema::TaskGroup& group : *job->mutable_task_groups()) {
         const std::int64_t variant = variant_of(original, group.name());
         for (schema::Task& task : *group.mutable_tasks()) {
-            simplify(*task.mutable_services());
             if (ends_soon(*job, task)) add_variable(task, "SIM_RUN_FOR_NS", short_run.count());
             add_variable(task, "SIM_VARIANT", variant);
         }

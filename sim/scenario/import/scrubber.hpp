@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "engine/state/types.hpp"
+#include "sim/scenario/import/dependencies.hpp"
 
 namespace drover::sim {
 
@@ -24,6 +25,8 @@ public:
     // The node keeps only the metadata that the jobs so far refer to, and that keep_meta() names.
     [[nodiscard]] state::NodePtr node(const schema::Node& original) const;
     void keep_meta(std::string key) { meta_keys_.insert(std::move(key)); }
+
+    Dependencies dependencies;
 
 private:
     [[nodiscard]] std::int64_t variant_of(const state::JobPtr& job, const std::string& group);

@@ -55,7 +55,8 @@ Result<std::string> read_snapshot_bytes(const std::string& file) {
 }
 
 Result<Backup> parse_backup(std::string_view bytes) {
-    if (bytes.starts_with(state_magic)) bytes.remove_prefix(state_magic.size());
+    const bool is_imported = bytes.starts_with(state_magic);
+    if (is_imported) bytes.remove_prefix(state_magic.size());
     if (!bytes.starts_with(snapshot_magic)) {
         const std::string what = bytes.empty() ? "is empty" : "is not a Drover snapshot";
         return fail(Errc::invalid_argument,
@@ -64,7 +65,7 @@ Result<Backup> parse_backup(std::string_view bytes) {
     const auto loaded = server::load_snapshot(bytes, {});
     if (!loaded) return tl::unexpected{loaded.error()};
     Backup backup{loaded->state.view(), loaded->meta,
-                  storage::SnapshotReader::parse(bytes)->header().release};
+                  storage::SnapshotReader::parse(bytes)->header().release, is_imported};
     return check_consistency(backup).map([&] { return backup; });
 }
 

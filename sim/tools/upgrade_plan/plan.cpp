@@ -56,7 +56,14 @@ void add_steps(UpgradePlan& plan, const state::StateView& view) {
 // The recommended path and the way back come first, because a large cluster has time for
 // few paths. The built-in paths add ACLs, locks and templates.
 Result<std::vector<ProofCase>> paths_for(const Backup& backup, const std::string& from) {
-    auto own = proof_cases({from, "HEAD", own_cluster, "plan", import_state(backup), probe_steps});
+    // A deployment in progress would restart the readers of its services, whatever the upgrade
+    // does.
+    Scrubber without_templates{[](const state::JobPtr& /*original*/, schema::Job& copy) {
+        for (schema::TaskGroup& group : *copy.mutable_task_groups())
+            std::ranges::for_each(*group.mutable_tasks(), &schema::Task::clear_templates);
+    }};
+    auto own = proof_cases({from, "HEAD", own_cluster, "plan",
+                            import_state(backup, std::move(without_templates)), probe_steps});
     auto built_in = proof_cases({from, "HEAD", {}, {}});
     if (!own || !built_in) return own ? built_in : own;
     const auto is_way_back = [](const ProofCase& one) {

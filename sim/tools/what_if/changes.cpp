@@ -6,6 +6,7 @@
 #include "engine/base/quoted.hpp"
 #include "engine/base/release.hpp"
 #include "engine/jobspec/multiregion.hpp"
+#include "engine/schema/catalog.pb.h"
 #include "engine/schema/objects/node_attributes.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/server/writes/draft.hpp"
@@ -15,6 +16,7 @@
 #include "sim/scenario/reader/section.hpp"
 #include "sim/scenario/scalars.hpp"
 #include "sim/scenario/suggestion.hpp"
+#include "sim/tools/what_if/rollback.hpp"
 #include "sim/world/machines.hpp"
 
 namespace drover::sim {
@@ -110,6 +112,30 @@ void keep_time_zones(const schema::Job& original, schema::Job& copy) {
         copy.mutable_periodic()->set_time_zone(original.periodic().time_zone());
 }
 
+FailureMode assumed_failure(const Question& question) {
+    const std::string& text = question.assumed_broken;
+    if (text.empty()) return FailureMode::none;
+    if (text != "crashes" && text != "unhealthy")
+        reject("assume-broken", text, "write crashes or unhealthy");
+    if (question.job_files.empty())
+        reject("assume-broken", text, "name the job file of the new version with --run");
+    return text == "crashes" ? FailureMode::crashes : FailureMode::fails_checks;
+}
+
+// Returns the request that registers the simulated copy of a job file.
+server::RequestPtr registration_of(const state::JobPtr& job, const state::StateView& view,
+                                   Scrubber& scrubber, WhatIfCase& to) {
+    auto request = std::make_shared<schema::Request>();
+    request->set_namespace_(job->namespace_());
+    schema::Job& copy = *request->mutable_register_job()->mutable_job();
+    copy = *scrubber.job(job);
+    if (to.broken_as == FailureMode::none) return request;
+    const state::JobKey key = state::key_of(*job);
+    if (!job->type().ends_with("batch") && break_new_groups(view.job(key), job, to.broken_as, copy))
+        to.broken_jobs.insert(key);
+    return request;
+}
+
 // Fills in `state` and `jobs`, and adds the job files to the case.
 void import_cluster(Backup backup, const Question& question, WhatIf& what_if, WhatIfCase& base) {
     const WallTime changed_at = latest_change(backup.view);
@@ -125,16 +151,27 @@ void import_cluster(Backup backup, const Question& question, WhatIf& what_if, Wh
         if (!job->stop())
             what_if.jobs[state::key_of(*job)] = facts_of_job(backup.view, job, behaviour);
     }
+    for (const auto& one : backup.view.tables().of<state::Services>().all())
+        what_if.catalog.insert({one->namespace_(), one->service_name()});
+    base.broken_as = assumed_failure(question);
+    scrubber.dependencies.learn(backup.view, backup.is_imported);
+    std::vector<state::JobPtr> jobs;
     for (const std::string& file : question.job_files) {
-        const state::JobPtr job =
-            read_admitted_job(file, question.namespace_, backup, what_if, base);
-        if (!job) continue;
-        what_if.jobs[state::key_of(*job)] = facts_of_job(backup.view, job, behaviour);
-        auto request = std::make_shared<schema::Request>();
-        request->set_namespace_(job->namespace_());
-        *request->mutable_register_job()->mutable_job() = *scrubber.job(job);
-        base.requests.push_back(std::move(request));
+        if (auto job = read_admitted_job(file, question.namespace_, backup, what_if, base))
+            scrubber.dependencies.learn(*jobs.emplace_back(std::move(job)));
     }
+    for (const state::JobPtr& job : jobs) {
+        what_if.jobs[state::key_of(*job)] = facts_of_job(backup.view, job, behaviour);
+        base.requests.push_back(registration_of(job, backup.view, scrubber, base));
+    }
+    if (base.broken_as != FailureMode::none && base.broken_jobs.empty())
+        reject("assume-broken", question.assumed_broken,
+               "the job file replaces no task of a service or system job, so there is no new "
+               "version to roll back; change a task, such as its image");
+    if (!base.broken_jobs.empty())
+        base.texts.push_back("the new version " + std::string{base.broken_as == FailureMode::crashes
+                                                                  ? "crashes"
+                                                                  : "never becomes healthy"});
     auto& voters = backup.meta.conf.voters;
     voters.erase(std::next(voters.begin()), voters.end());
     ImportedState state = *import_state(backup, std::move(scrubber), question.releases);

@@ -19,6 +19,8 @@ struct WhatIfCase {
     std::set<std::string> lost_servers;  // their IDs as text
     std::set<std::uint32_t> lost_nodes, drained_nodes;
     std::set<state::JobKey> changed_jobs;
+    std::set<state::JobKey> broken_jobs;  // their new versions are assumed to fail
+    FailureMode broken_as{};
     std::vector<std::string> assumptions;
     std::vector<state::NodePtr> new_nodes;
     std::vector<server::RequestPtr> requests;
@@ -33,7 +35,8 @@ struct WhatIf {
     std::vector<state::ServerPtr> voters;
     LiveFacts live;
     std::map<state::JobKey, JobFacts> jobs;
-    std::set<Uuid> stuck;  // see TaskBehaviour::stuck()
+    std::set<Uuid> stuck;             // see TaskBehaviour::stuck()
+    std::set<state::JobKey> catalog;  // the services that have instances in the real cluster
     std::vector<WhatIfCase> cases;
     Duration drain_deadline{}, horizon{}, max_outage{};  // a deadline of 0 is none, below 0 at once
     bool ignores_system_jobs{};

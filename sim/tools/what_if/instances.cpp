@@ -35,6 +35,17 @@ std::optional<Instant> ready_time(const state::AllocationRow& row,
 
 }  // namespace
 
+std::optional<WallTime> leaving_since(const schema::TaskState& task) {
+    std::optional<WallTime> since;
+    if (task.state() != "running") return since;
+    const auto& events = task.events();
+    for (auto one = events.rbegin(); one != events.rend() && one->type() != "Started"; ++one) {
+        if (one->type() == "Waiting for shutdown delay" || one->type() == "Killing")
+            since = WallTime{one->time()};
+    }
+    return since;
+}
+
 std::map<Instant, std::int64_t> Instances::History::counts() const {
     std::map<Instant, std::int64_t> totals;
     for (const auto& [group, changes] : serving) {
@@ -128,8 +139,17 @@ void Instances::end_instance(Running& one, Instant time) {
 std::optional<Instant> Instances::stop_order_of(World& world, const Uuid& id) const {
     const ServerProcess* const server = world.most_advanced();
     const auto row = server != nullptr ? server->view().allocation(id) : nullptr;
-    if (!row || !row->server_terminal()) return std::nullopt;
-    const Duration age = world.wall() - state::stop_ordered_at(*row);
+    if (!row) return std::nullopt;
+    std::optional<WallTime> since;
+    if (row->server_terminal()) since = state::stop_ordered_at(*row);
+    for (const schema::TaskState& task : row->body.task_states()) {
+        const auto& tasks = group_spec_of(*row).tasks();
+        const auto spec = std::ranges::find(tasks, task.task(), &schema::Task::name);
+        if (const auto own = leaving_since(task); own && spec != tasks.end() && !is_hook(*spec))
+            since = std::min(since.value_or(*own), *own);
+    }
+    if (!since) return std::nullopt;
+    const Duration age = world.wall() - *since;
     return world.now() - std::clamp(age, Duration{}, world.now() - began_);
 }
 
@@ -143,15 +163,24 @@ void Instances::task_started(World& world, const NodeProcess& node,
     if (!row || !running_.contains(key.allocation)) return;
     History& history = histories_[state::job_of(*row)];
     history.has_changed = true;
-    history.has_new |= is_new;
+    const schema::TaskGroup& group = group_spec_of(*row);
+    const auto task = std::ranges::find(group.tasks(), key.task, &schema::Task::name);
+    if (task == group.tasks().end()) return;
+    if (is_hook(*task)) history.hooks.emplace(group.name(), key.task);
+    history.has_restarted |= key.attempt > 1 && !task->templates().empty() &&
+                             !task->has_schedule() && !always_fails_checks(group);
+    if (!is_new || key.attempt > 1 || row->server_terminal()) return;
+    history.has_new = true;
+    history.new_places.emplace(group.name(), node.id());
 }
 
 void Instances::task_ended(World& world, const NodeProcess& /*node*/, const client::TaskKey& key,
-                           const client::ExitStatus& /*status*/) {
+                           const client::ExitStatus& status) {
     const auto found = running_.find(key.allocation);
     if (found == running_.end()) return;
     Running& one = found->second;
     one.tasks.erase(key.task);
+    if (status.signal != 0) histories_[state::job_of(*one.row)].has_stopped = true;
     if (!ready_time(*one.row, one.tasks))
         end_instance(one, stop_order_of(world, key.allocation).value_or(world.now()));
     if (!one.tasks.empty()) return;

@@ -16,8 +16,12 @@ class Instances final : public Observer {
 public:
     struct History {
         std::int64_t before{};
-        bool has_changed{};  // a task has started or ended, even one that never served
-        bool has_new{};      // a task has started
+        bool has_changed{};    // a task has started or ended, even one that never served
+        bool has_new{};        // a task has started
+        bool has_stopped{};    // a task has got its kill signal
+        bool has_restarted{};  // a template has restarted a task
+        std::set<std::pair<std::string, Uuid>> new_places{};    // groups, and nodes they began on
+        std::set<std::pair<std::string, std::string>> hooks{};  // groups, and hooks that have run
         // For each group, by how much the number of its instances changes at each time.
         std::map<std::string, std::map<Instant, int>> serving;
 
@@ -37,6 +41,7 @@ public:
     // Call this before the histories are read, because a task may outlast its order to stop.
     void note_stop_orders(World& world);
     [[nodiscard]] const History& of(const state::JobKey& job) const;
+    [[nodiscard]] const std::map<state::JobKey, History>& all() const { return histories_; }
 
     void task_started(World& world, const NodeProcess& node, const schema::Allocation& allocation,
                       const client::TaskKey& key) override;
@@ -51,7 +56,7 @@ private:
     };
     void add(const state::AllocationPtr& row, const std::string& task, Instant ready_at);
     void end_instance(Running& one, Instant time);
-    // Returns when the servers ordered the allocation's stop, if they have.
+    // Returns when the allocation left the catalog, if it has an order to stop or to restart.
     [[nodiscard]] std::optional<Instant> stop_order_of(World& world, const Uuid& id) const;
 
     Instant began_{};
@@ -59,5 +64,8 @@ private:
     std::map<Uuid, Running> running_;
     std::map<state::JobKey, History> histories_;
 };
+
+// Returns when the running task was told to restart or to stop, if it was.
+[[nodiscard]] std::optional<WallTime> leaving_since(const schema::TaskState& task);
 
 }  // namespace drover::sim

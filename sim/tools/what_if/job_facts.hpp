@@ -10,10 +10,9 @@ namespace drover::sim {
 
 struct JobFacts {
     FailureMode failure_mode{};
-    bool has_started{}, has_completed{};
-    std::multimap<std::string, std::string> services{};  // the groups that provide each one
-    std::set<std::string> reads{};                       // see services_read_by()
-    bool lacks_variable{};
+    bool has_started{};
+    std::map<std::string, Duration> hanging_tasks{};         // see TaskBehaviour
+    std::set<std::pair<std::string, Uuid>> failed_places{};  // likewise
     // These are from the real cluster, because an import has no checks and no catalog.
     std::optional<std::int64_t> serving{};  // only of a service or system job that exists
     WallTime down_since{};

@@ -112,6 +112,9 @@ std::optional<JobOutcome> outcome_of_job(const state::JobPtr& job, const CaseRec
     if (one.was_down())
         one.down_before = std::max(record.what_if.state->time - one.down_since, Duration{});
     one.reason = crashes ? "its tasks crash today" : now.reason;
+    if (record.changes.broken_jobs.contains(key) &&
+        (crashes || one.missing == 0 || now.blocked == 0))
+        one.reason = "its new version is assumed to be broken";
     if (one.reason.empty() && one.missing > 0 && facts.failure_mode != FailureMode::none)
         one.reason = "instances do not serve today";
     if (one.reason.empty() && one.missing > 0) one.reason = "its instances are not replaced";

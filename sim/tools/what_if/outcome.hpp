@@ -9,6 +9,8 @@
 #include "engine/state/view.hpp"
 #include "sim/tools/what_if/changes.hpp"
 #include "sim/tools/what_if/instances.hpp"
+#include "sim/tools/what_if/rollback.hpp"
+#include "sim/tools/what_if/wait_log.hpp"
 
 namespace drover::sim {
 
@@ -34,6 +36,7 @@ struct JobOutcome {
     WallTime down_since{};
     Duration down_before{};  // for how long
     bool stays_down{};
+    std::vector<std::string> restarted_by{};  // the services whose changes restart its tasks
 
     [[nodiscard]] bool was_down() const { return down_since != WallTime{}; }
     [[nodiscard]] std::int64_t newly_missing() const {
@@ -51,7 +54,10 @@ struct WhatIfOutcome {
     // These are sentences. A failure or a doubt decides the verdict.
     std::vector<std::string> failures{}, doubts{}, assumptions{}, lost_data{};
     std::int64_t seeds{1}, failed_seeds{};
-    migration::Findings release{};  // what the release of a held cluster does
+    migration::Findings release{};   // what the release of a held cluster does
+    std::vector<NamedWait> waits{};  // the longest first
+    std::vector<Rollback> rollbacks{};
+    bool drain_is_overdue{};
 
     [[nodiscard]] bool keeps_quorum() const { return servers_left > servers / 2; }
     [[nodiscard]] std::int64_t newly_missing() const;
@@ -70,6 +76,7 @@ struct CaseRecord {
     state::StateView before, after;
     Instant began, ended;
     std::set<state::JobKey> overdue;  // the jobs that were on a drained node at its deadline
+    bool is_stalled{};                // at that time, nothing else was in progress
 };
 
 // Returns the jobs that are affected, or were down before.

@@ -12,7 +12,8 @@ struct Question {
     std::vector<std::string> scalings{};   // JOB=COUNT or JOB/GROUP=COUNT
     std::vector<std::string> new_nodes{};  // NODE=COUNT
     std::vector<std::string> rebalance_goals{};
-    std::string survive{};  // datacenter, node or server
+    std::string survive{};         // datacenter, node or server
+    std::string assumed_broken{};  // crashes or unhealthy: what the new versions of job_files do
     std::string namespace_{"default"};
     std::string drain_deadline{"1h"}, horizon{};
     std::string max_outage{"1m"};

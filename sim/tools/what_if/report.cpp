@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/base/duration.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/base/text.hpp"
 #include "engine/schema/json_value.hpp"
 #include "engine/views/causes/words.hpp"
@@ -35,6 +36,10 @@ std::string verdict_of(const WhatIfOutcome& outcome) {
     if (worst != outcome.jobs.end() && worst->outage != Duration{})
         text += " The job " + job_label(worst->job) + " is down for up to " +
                 whole_seconds(worst->outage) + ".";
+    const auto drain = std::ranges::find(outcome.waits, "drain", &NamedWait::kind);
+    if (outcome.drain_is_overdue)
+        text += " The drain lasts until its deadline." +
+                (drain == outcome.waits.end() ? "" : " " + drain->sentence());
     const auto down = std::ranges::max_element(outcome.jobs, {}, [](const JobOutcome& job) {
         return std::pair{job.was_down(), job.down_before};
     });
@@ -84,6 +89,12 @@ std::string findings_text(const WhatIfOutcome& outcome) {
         if (lines.size() > lines_max)
             text += "  --json lists " + to_string(lines.size() - lines_max) + " more.\n";
     };
+    std::vector<std::string> rollbacks, waits;
+    for (const Rollback& one : outcome.rollbacks)
+        rollbacks.insert(rollbacks.end(), one.sentences.begin(), one.sentences.end());
+    for (const NamedWait& one : outcome.waits) waits.push_back(one.sentence());
+    add("Rollback", rollbacks);
+    add("Waits", waits);
     add("Lost Data", outcome.lost_data);
     add("Other Failures", outcome.failures);
     add("Unknown", outcome.doubts);
@@ -120,8 +131,35 @@ JsonValue job_json(const JobOutcome& job) {
         {"down_since", job.down_since.value()},
         {"down_before_seconds", in_seconds(job.down_before)},
         {"lost_dependencies", json_list(job.lost_dependencies)},
+        {"restarted_by", json_list(job.restarted_by)},
         {"reason", job.reason},
         {"timeline", std::move(timeline)}};
+}
+
+JsonValue wait_json(const NamedWait& wait) {
+    return JsonValue::Object{{"namespace", wait.job.namespace_},
+                             {"job", wait.job.id},
+                             {"kind", wait.kind},
+                             {"text", wait.text},
+                             {"seconds", in_seconds(wait.length)},
+                             {"ends", wait.has_ended}};
+}
+
+JsonValue rollback_json(const Rollback& one) {
+    const auto seconds = [](const auto& time) {
+        return time ? JsonValue{in_seconds(*time)} : JsonValue{};
+    };
+    return JsonValue::Object{
+        {"namespace", one.job.namespace_},
+        {"job", one.job.id},
+        {"assumed", one.assumed == FailureMode::crashes ? "crashes" : "unhealthy"},
+        {"deployment", one.deployment},
+        {"fails_after_seconds", seconds(one.fails_after)},
+        {"reverts", one.reverts_to.has_value()},
+        {"reverts_to", one.reverts_to ? JsonValue{*one.reverts_to} : JsonValue{}},
+        {"whole_after_seconds", seconds(one.whole_after)},
+        {"command", one.command},
+        {"text", joined(one.sentences, " ")}};
 }
 
 }  // namespace
@@ -148,7 +186,9 @@ std::string what_if_text(const std::vector<WhatIfOutcome>& outcomes) {
 std::string what_if_json(const std::vector<WhatIfOutcome>& outcomes) {
     JsonValue::Array cases;
     for (const WhatIfOutcome& one : outcomes) {
-        JsonValue::Array jobs, events, release;
+        JsonValue::Array jobs, events, release, waits, rollbacks;
+        std::ranges::transform(one.waits, std::back_inserter(waits), wait_json);
+        std::ranges::transform(one.rollbacks, std::back_inserter(rollbacks), rollback_json);
         for (const migration::Finding& effect : one.release)
             release.emplace_back(
                 JsonValue::Object{{"subject", effect.subject},
@@ -173,6 +213,8 @@ std::string what_if_json(const std::vector<WhatIfOutcome>& outcomes) {
                                              {"settled", one.has_settled},
                                              {"seconds", in_seconds(one.time)},
                                              {"jobs", std::move(jobs)},
+                                             {"waits", std::move(waits)},
+                                             {"rollbacks", std::move(rollbacks)},
                                              {"events", std::move(events)}});
         if (!release.empty()) cases.back().set("release", std::move(release));
     }

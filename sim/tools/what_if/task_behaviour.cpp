@@ -3,9 +3,9 @@
 #include "engine/scheduler/reconcile/changes.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/state/rules/catalog.hpp"
-#include "engine/state/rules/group_index.hpp"
 #include "engine/state/rules/serving.hpp"
 #include "engine/views/waits/holder_waits.hpp"
+#include "sim/scenario/import/template_reads.hpp"
 #include "sim/scenario/task_environment.hpp"
 
 namespace drover::sim {
@@ -15,11 +15,6 @@ using namespace std::chrono_literals;
 
 state::JobKey family_of(const schema::Job& job) {
     return {job.namespace_(), job.parent_id().empty() ? job.id() : job.parent_id()};
-}
-
-// A node's clock may be wrong, so the result is bounded.
-Duration time_between(std::int64_t from, std::int64_t to) {
-    return from <= 0 || to < from ? Duration{} : std::min<Duration>(Duration{to - from}, 168h);
 }
 
 // A task that runs has recovered once it has lived much longer than before its last failure.
@@ -94,8 +89,14 @@ const state::AllocationRow& witness_for(const state::StateView& view,
                : row;
 }
 
-void keep_longest(std::optional<Duration>& longest, Duration time) {
-    longest = std::max(longest.value_or(time), time);
+// The simulated node makes a task with this variable wait, as the real one would.
+void await_missing_variable(schema::Task& copy) {
+    for (const schema::Template& block : copy.templates()) {
+        for (const VariableRead& one : reads_of(block, {}).variables) {
+            if (one.is_missing && one.waits == VariableRead::Waits::always)
+                set_variable(copy, needed_variable_key, one.path + "@" + one.namespace_);
+        }
+    }
 }
 
 }  // namespace
@@ -104,8 +105,12 @@ TaskBehaviour::TaskBehaviour(const state::StateView& view, WallTime now) {
     for (const auto& row : view.allocations()) {
         const std::string name{row->body.task_group()};
         Group& group = groups_[{family_of(*row->job), name}];
-        add_times(*row, group);
+        group.times.add(*row, now);
         const bool has_failed = row->client_status == state::ClientStatus::failed;
+        if (has_failed || state::serves(view.tables(), *row)) {
+            state::AllocationPtr& latest = group.latest[row->node_id];
+            if (!latest || latest->body.create_index() < row->body.create_index()) latest = row;
+        }
         if (row->job->type().ends_with("batch") || !row->body.next_allocation().empty() ||
             row->server_terminal() || (row->client_terminal() && !has_failed))
             continue;
@@ -118,41 +123,6 @@ TaskBehaviour::TaskBehaviour(const state::StateView& view, WallTime now) {
         if (failure_mode != FailureMode::none && !state::serves(view.tables(), *row))
             stuck_.insert(row->id);
     }
-    for (auto& [key, group] : groups_) {
-        for (auto& [name, times] : group.tasks) std::ranges::sort(times.runs);
-    }
-}
-
-void TaskBehaviour::add_times(const state::AllocationRow& row, Group& group) {
-    std::int64_t last_start = 0;
-    for (const schema::TaskState& task : row.body.task_states()) {
-        TaskTimes& times = group.tasks[task.task()];
-        std::int64_t set_up_at = 0, signalled_at = 0;
-        for (const schema::TaskEvent& event : task.events()) {
-            const std::string& type = event.type();
-            if (type == "Task Setup") set_up_at = event.time();
-            if (type == "Killing" || type == "Pausing") signalled_at = event.time();
-            // A wait for a retry or for a template's data does not recur at the next start.
-            if (type == "Restarting" || type == "Template") set_up_at = 0;
-            if (type == "Started")
-                keep_longest(times.start, time_between(std::exchange(set_up_at, 0), event.time()));
-            if (type == "Terminated" && signalled_at != 0)
-                keep_longest(times.stop,
-                             time_between(std::exchange(signalled_at, 0), event.time()));
-        }
-        const bool was_killed =
-            std::ranges::count(task.events(), "Killed", &schema::TaskEvent::type) > 0;
-        if (task.state() == "dead" && !task.failed() && !was_killed && task.started_at() != 0)
-            times.runs.push_back(time_between(task.started_at(), task.finished_at()));
-        last_start = std::max(last_start, task.started_at());
-    }
-    // An update in place is judged again, long after the start.
-    const auto health = row.body.deployment_status();
-    if (!health.healthy() || row.job->job_modify_index() > row.body.create_index()) return;
-    const schema::TaskGroup& spec = *state::indexed_group(row.job, row.body.task_group());
-    const Duration proof{row.body.deployment_id().empty() ? spec.migrate().min_healthy_time()
-                                                          : spec.update().min_healthy_time()};
-    group.ready = std::max(group.ready, time_between(last_start, health.timestamp()) - proof);
 }
 
 const TaskBehaviour::Group& TaskBehaviour::find(const schema::Job& job,
@@ -185,44 +155,63 @@ FailureMode TaskBehaviour::failure_mode_of(const state::JobPtr& job) const {
 
 bool TaskBehaviour::has_started(const schema::Job& job) const {
     return std::ranges::all_of(job.task_groups(), [&](const schema::TaskGroup& group) {
-        return std::ranges::any_of(find(job, group.name()).tasks,
-                                   [](const auto& one) { return one.second.start.has_value(); });
+        return find(job, group.name()).times.has_started();
     });
 }
 
-bool TaskBehaviour::has_completed(const schema::Job& job) const {
-    return std::ranges::all_of(job.task_groups(), [&](const schema::TaskGroup& group) {
-        const auto& known = find(job, group.name()).tasks;
-        return std::ranges::all_of(group.tasks(), [&](const schema::Task& task) {
-            return task.has_lifecycle() ||
-                   (known.contains(task.name()) && !known.at(task.name()).runs.empty());
-        });
-    });
+std::map<std::string, Duration> TaskBehaviour::hanging_tasks_of(const schema::Job& job) const {
+    std::map<std::string, Duration> tasks;
+    for (const schema::TaskGroup& group : job.task_groups()) {
+        for (const schema::Task& task : group.tasks()) {
+            if (task.lifecycle().hook() != "poststop") continue;
+            if (const auto time = find(job, group.name()).times.overrun_of(task))
+                tasks[task.name()] = *time;
+        }
+    }
+    return tasks;
+}
+
+std::set<std::pair<std::string, Uuid>> TaskBehaviour::failed_places_of(
+    const state::JobPtr& job) const {
+    std::set<std::pair<std::string, Uuid>> places;
+    for (const schema::TaskGroup& group : job->task_groups()) {
+        for (const auto& [node, row] : find(*job, group.name()).latest) {
+            if (row->client_status == state::ClientStatus::failed &&
+                !scheduler::needs_replacement(row->job, job, group.name()))
+                places.emplace(group.name(), node);
+        }
+    }
+    return places;
 }
 
 void TaskBehaviour::apply(const state::JobPtr& original, schema::Job& copy) const {
-    for (schema::TaskGroup& spec : *copy.mutable_task_groups()) {
-        const Group& group = find(copy, spec.name());
-        const FailureMode failure_mode = failure_mode_of(original, spec.name());
-        for (schema::Task& task : *spec.mutable_tasks()) {
-            const auto found = group.tasks.find(task.name());
-            static const TaskTimes unknown;
-            const TaskTimes& times = found == group.tasks.end() ? unknown : found->second;
-            set_variable(task, "SIM_START_NS", times.start.value_or(Duration{}).count());
-            // A task that was never seen to stop may need its whole kill_timeout.
-            set_variable(task, "SIM_STOP_NS", times.stop.value_or(168h).count());
-            set_variable(task, "SIM_READY_AFTER_NS", group.ready.count());
-            const bool ends =
-                task.has_lifecycle() ? !task.lifecycle().sidecar() : copy.type().ends_with("batch");
-            if (ends && !times.runs.empty())
-                set_variable(task, "SIM_RUN_FOR_NS", times.runs[times.runs.size() / 2].count());
-            if (failure_mode == FailureMode::fails_checks)
-                set_variable(task, "SIM_HANGS_AFTER_NS", 0);
-            if (failure_mode != FailureMode::crashes || task.has_lifecycle()) continue;
-            set_variable(task, "SIM_RUN_FOR_NS", 1);
-            set_variable(task, "SIM_EXIT_CODE", 1);
+    for (int i = 0; i < copy.task_groups_size(); ++i) {
+        schema::TaskGroup& group = *copy.mutable_task_groups(i);
+        const TaskTimes& times = find(copy, group.name()).times;
+        for (auto written = original->task_groups(i).tasks().begin();
+             schema::Task& task : *group.mutable_tasks()) {
+            times.apply(*written++, copy.type().ends_with("batch"), task);
+            await_missing_variable(task);
         }
+        make_fail(group, failure_mode_of(original, group.name()));
     }
+}
+
+void make_fail(schema::TaskGroup& copy, FailureMode mode) {
+    for (schema::Task& task : *copy.mutable_tasks()) {
+        if (mode == FailureMode::fails_checks) set_variable(task, "SIM_HANGS_AFTER_NS", 0);
+        if (mode != FailureMode::crashes || task.has_lifecycle()) continue;
+        set_variable(task, "SIM_RUN_FOR_NS", 1);
+        set_variable(task, "SIM_EXIT_CODE", 1);
+    }
+}
+
+std::string_view awaited_variable(const schema::TaskGroup& copy) {
+    for (const schema::Task& task : copy.tasks()) {
+        const std::string_view path = variable_of(task, needed_variable_key);
+        if (!path.empty() && (!is_hook(task) || task.lifecycle().hook() == "prestart")) return path;
+    }
+    return {};
 }
 
 bool always_crashes(const schema::TaskGroup& copy) {

@@ -6,6 +6,7 @@
 
 #include "engine/schema/job.pb.h"
 #include "engine/state/view.hpp"
+#include "sim/tools/what_if/task_times.hpp"
 
 namespace drover::sim {
 
@@ -25,27 +26,25 @@ public:
     // Returns the failure mode of the job's first group that has any.
     [[nodiscard]] FailureMode failure_mode_of(const state::JobPtr& job) const;
     [[nodiscard]] bool has_started(const schema::Job& job) const;
-    [[nodiscard]] bool has_completed(const schema::Job& job) const;
+    // Returns the job's poststop tasks that take longer today than they are known to, and how long.
+    [[nodiscard]] std::map<std::string, Duration> hanging_tasks_of(const schema::Job& job) const;
+    // Returns the nodes on which a group of this version has failed, and has not served since.
+    [[nodiscard]] std::set<std::pair<std::string, Uuid>> failed_places_of(
+        const state::JobPtr& job) const;
     // The allocations that do not serve, and are not just starting. Their copies would start well.
     [[nodiscard]] const std::set<Uuid>& stuck() const { return stuck_; }
 
 private:
-    // A start, the first passing check and a stop have their longest observed time.
-    struct TaskTimes {
-        std::optional<Duration> start, stop;
-        std::vector<Duration> runs;  // sorted
-    };
     struct Version {
         state::JobPtr job;  // stands for all versions that can be updated in place to it
         std::map<FailureMode, int> instances{};
     };
     struct Group {
-        std::map<std::string, TaskTimes> tasks;
-        Duration ready{};
+        TaskTimes times;
         std::vector<Version> versions;
+        std::map<Uuid, state::AllocationPtr> latest;  // on each node, that has failed or serves
     };
 
-    static void add_times(const state::AllocationRow& row, Group& group);
     [[nodiscard]] const Group& find(const schema::Job& job, const std::string& name) const;
     [[nodiscard]] FailureMode failure_mode_of(const state::JobPtr& job,
                                               const std::string& name) const;
@@ -58,5 +57,9 @@ private:
 // Whether the simulated copy of a group never keeps running.
 [[nodiscard]] bool always_crashes(const schema::TaskGroup& copy);
 [[nodiscard]] bool always_fails_checks(const schema::TaskGroup& copy);
+// Returns PATH@NAMESPACE of a missing variable that keeps its new instances from serving.
+[[nodiscard]] std::string_view awaited_variable(const schema::TaskGroup& copy);
+// Only `crashes` and `fails_checks` change the group.
+void make_fail(schema::TaskGroup& copy, FailureMode mode);
 
 }  // namespace drover::sim

@@ -1,10 +1,12 @@
 #include "sim/tools/what_if/verdict.hpp"
 
 #include "engine/schema/job.pb.h"
+#include "engine/schema/node.pb.h"
 #include "engine/schema/server.pb.h"
+#include "engine/state/rules/group_index.hpp"
 #include "engine/views/causes/words.hpp"
-#include "engine/views/diagnosis.hpp"
 #include "sim/tools/what_if/lost_data.hpp"
+#include "sim/tools/what_if/readers.hpp"
 
 namespace drover::sim {
 namespace {
@@ -26,14 +28,15 @@ public:
         judge_instances();
         judge_lost_data(record_, outcome_);
         for (const JobOutcome& job : outcome_.jobs) judge_outage(job);
-        const auto gone = lost_services();
+        judge_readers(record_, outcome_, assumed_);
         for (const auto& [key, facts] : what_if_.jobs) {
             const state::JobPtr job = record_.after.job(key);
             if (!job) continue;
             judge_failure_mode(key, facts);
+            if (record_.overdue.contains(key)) judge_overdue_drain(*job, facts);
             if (changes_.changed_jobs.contains(key)) judge_rollout(job);
-            if (!views::is_parent(*job) && job->status() != "dead")
-                judge_dependencies(key, facts, gone);
+            judge_places(key, facts);
+            judge_hooks(job, facts);
             note_unknown_times(*job, facts);
         }
         for (const auto& [text, jobs] : assumed_)
@@ -79,13 +82,33 @@ private:
                    : "The present leader remains. If a lost server led, " + wait);
     }
 
+    [[nodiscard]] std::string busy_text() const {
+        const std::string busy = "The cluster is still busy after " + whole_seconds(outcome_.time);
+        const auto wait = std::ranges::find(outcome_.waits, false, &NamedWait::has_ended);
+        return wait == outcome_.waits.end() || wait->length < outcome_.time / 2
+                   ? busy + "; raise --horizon to see the end."
+                   : busy + ". " + wait->sentence();
+    }
+
     void judge_instances() {
-        if (!outcome_.has_settled && outcome_.keeps_quorum())
-            return doubt("The cluster is still busy after " + whole_seconds(outcome_.time) +
-                         "; raise --horizon to see the end.");
+        if (!outcome_.has_settled && outcome_.keeps_quorum()) return doubt(busy_text());
         if (const auto jobs = std::ranges::count_if(outcome_.jobs, &JobOutcome::newly_missing))
             fail(views::counted(outcome_.newly_missing(), "instance") + " of " +
                  views::counted(jobs, "job") + " cannot run.");
+    }
+
+    // Returns the part of the job's outage that may be due to tasks that were never seen to stop.
+    [[nodiscard]] Duration guessed_stop_time(const state::JobKey& key) const {
+        const state::JobPtr job = record_.before.job(key);
+        Duration longest{};
+        if (!job || !record_.instances.of(key).has_stopped) return longest;
+        for (const schema::TaskGroup& group : job->task_groups()) {
+            for (const schema::Task& task : group.tasks()) {
+                if (!is_hook(task) && !has_known_stop(task))
+                    longest = std::max(longest, Duration{task.kill_timeout()});
+            }
+        }
+        return longest;
     }
 
     void judge_outage(const JobOutcome& job) {
@@ -96,18 +119,22 @@ private:
         if (job.outage == Duration{}) return;
         const std::string text = subject + " is down for " + whole_seconds(job.outage);
         const std::string limit = "--max-outage " + whole_seconds(what_if_.max_outage) + ".";
-        if (job.outage > what_if_.max_outage) return fail(text + ", which exceeds " + limit);
+        const Duration guess = guessed_stop_time(job.job);
+        if (job.outage - guess > what_if_.max_outage)
+            return fail(text + ", which exceeds " + limit);
+        if (job.outage > what_if_.max_outage)
+            return doubt(text + " if its tasks need their whole kill_timeout, and exceeds " +
+                         limit + " None of them was seen to stop.");
+        if (guess >= job.outage / 2)
+            assumed_["These jobs were never seen to stop, and need their whole kill_timeout"]
+                .insert(job.job);
         // Real machines are slower than simulated ones, and their timers have another phase.
         if (job.outage + job.outage / 5 + std::chrono::seconds{1} > what_if_.max_outage)
             doubt(text + ", which is close to " + limit);
     }
 
     void judge_failure_mode(const state::JobKey& key, const JobFacts& facts) {
-        const bool starts = record_.instances.of(key).has_new;
         const std::string name = job_label(key);
-        if (starts && facts.lacks_variable)
-            doubt("A template of " + name +
-                  " reads a variable that does not exist, so new instances may wait.");
         if (facts.failure_mode == FailureMode::none) return;
         if (facts.failure_mode == FailureMode::unclear) {
             if (record_.instances.of(key).has_changed || changes_.changed_jobs.contains(key))
@@ -117,22 +144,96 @@ private:
         const bool crashes = facts.failure_mode == FailureMode::crashes;
         assumed_[crashes ? "These jobs crash today, and keep crashing"
                          : "The checks of these jobs fail today, and keep failing"]
-            .push_back(key);
-        if (record_.overdue.contains(key))
-            fail("The drain stalls, because " + name +
-                 (crashes ? " crashes." : " fails its checks."));
+            .insert(key);
+    }
+
+    void judge_overdue_drain(const schema::Job& job, const JobFacts& facts) {
+        outcome_.drain_is_overdue = true;
+        const state::JobKey key = state::key_of(job);
+        if (job.type().ends_with("batch")) {
+            assumed_["The drain waits until its deadline for the work of these jobs"].insert(key);
+            return;
+        }
+        const std::string stalls = "The drain stalls";
+        std::string details;
+        for (const char* const kind : {"drain", "surge", "quota", "capacity"}) {
+            for (const NamedWait& one : outcome_.waits) {
+                if (one.job == key && one.kind == kind) details += " " + one.sentence();
+            }
+        }
+        if (facts.failure_mode == FailureMode::crashes)
+            return fail(stalls + ", because " + job_label(key) + " crashes." + details);
+        if (facts.failure_mode == FailureMode::fails_checks)
+            return fail(stalls + ", because " + job_label(key) + " fails its checks." + details);
+        if (record_.is_stalled) fail(stalls + " on the job " + job_label(key) + "." + details);
+    }
+
+    // The state does not show whether a failure was due to its node.
+    void judge_places(const state::JobKey& key, const JobFacts& facts) {
+        if (facts.failure_mode != FailureMode::none || record_.after.job(key)->type() == "batch")
+            return;
+        for (const auto& place : record_.instances.of(key).new_places) {
+            if (facts.failed_places.contains(place))
+                return doubt("The job " + job_label(key) + " starts on the node " +
+                             record_.after.node(place.second)->name() +
+                             ", where its last instance has failed.");
+        }
+    }
+
+    void judge_hooks(const state::JobPtr& job, const JobFacts& facts) {
+        const state::JobKey key = state::key_of(*job);
+        const Instances::History& history = record_.instances.of(key);
+        if (!history.has_changed && !changes_.changed_jobs.contains(key)) return;
+        for (const auto& [task, time] : facts.hanging_tasks)
+            doubt("The poststop task " + task + " of " + job_label(key) + " has not ended after " +
+                  whole_seconds(time) + " today, and a new instance waits for its end.");
+        for (const auto& [group, name] : history.hooks) {
+            // A poststop task belongs to the version that stops.
+            for (const state::JobPtr& version : {record_.before.job(key), job}) {
+                const schema::TaskGroup* const spec = state::indexed_group(version, group);
+                if (spec == nullptr) continue;
+                const auto task = std::ranges::find(spec->tasks(), name, &schema::Task::name);
+                if (task == spec->tasks().end()) continue;
+                const bool is_poststop = task->lifecycle().hook() == "poststop";
+                if (!is_poststop && version != job) continue;
+                if (!has_known_length(*task) && !facts.hanging_tasks.contains(name))
+                    judge_unknown_hook(*job, *spec, *task);
+                break;
+            }
+        }
+    }
+
+    // Its length decides the verdict only if the group has no instance in the meantime.
+    void judge_unknown_hook(const schema::Job& job, const schema::TaskGroup& group,
+                            const schema::Task& task) {
+        const state::JobKey key = state::key_of(job);
+        const std::string& hook = task.lifecycle().hook();
+        const bool is_awaited =
+            hook == "prestart" || (hook == "poststop" && !group.allow_overlap());
+        const Instances::History& history = record_.instances.of(key);
+        if (is_awaited && history.has_new && !job.type().ends_with("batch") &&
+            history.outage_of(group.name(), record_.ended) > Duration{})
+            return doubt("The job " + job_label(key) + " is down until its " + hook + " task " +
+                         task.name() + " ends, which was never seen to finish.");
+        assumed_["These jobs have a hook that was never seen to finish, and it ends soon"].insert(
+            key);
     }
 
     void judge_rollout(const state::JobPtr& job) {
         const state::JobKey key = state::key_of(*job);
         const auto own = std::ranges::find(outcome_.jobs, key, &JobOutcome::job);
+        const bool is_broken = changes_.broken_jobs.contains(key);
+        if (is_broken)
+            outcome_.rollbacks.push_back(
+                rollback_of(record_, key, own == outcome_.jobs.end() ? nullptr : &*own));
         if (!outcome_.has_settled || (own != outcome_.jobs.end() && own->newly_missing() > 0))
             return;
         if (own != outcome_.jobs.end() && own->missing > 0)
             return fail("The job " + job_label(key) + " still lacks instances.");
+        if (is_broken) return;
         if (record_.instances.of(key).has_new &&
             what_if_.jobs.at(key).failure_mode == FailureMode::none)
-            assumed_["The new instances of these jobs start, and pass their checks"].push_back(key);
+            assumed_["The new instances of these jobs start, and pass their checks"].insert(key);
         for (const auto& one : record_.after.deployments_of(key)) {
             if (one->create_index() <= record_.before.applied_index()) continue;
             if (one->status() == "failed")
@@ -140,85 +241,37 @@ private:
             if (one->status() != "running") continue;
             if (what_if_.jobs.at(key).failure_mode == FailureMode::fails_checks)
                 return fail("The rollout of " + job_label(key) + " fails its checks.");
+            for (const schema::TaskGroup& group : job->task_groups()) {
+                if (const std::string path{awaited_variable(group)}; !path.empty())
+                    return fail("The rollout of " + job_label(key) + " waits for the variable " +
+                                path + ", which does not exist.");
+            }
             doubt("The rollout of " + job_label(key) + " does not end by itself.");
         }
-    }
-
-    // Returns the services that lose their last instance, and whether that lasts. A name counts in
-    // all namespaces, as it does in Consul.
-    [[nodiscard]] std::map<std::string, bool> lost_services() const {
-        std::map<std::pair<std::string, std::string>, Instances::History> services;
-        for (const auto& [key, facts] : what_if_.jobs) {
-            const auto& serving = record_.instances.of(key).serving;
-            for (const auto& [name, group] : facts.services) {
-                if (!serving.contains(group)) continue;
-                for (const auto& [time, change] : serving.at(group))
-                    services[{key.namespace_, name}].serving[""][time] += change;
-            }
-        }
-        std::map<std::string, bool> lost;
-        for (const auto& [key, history] : services) {
-            if (history.outage_of("", record_.ended) > Duration{})
-                lost[key.second] |= history.has_ceased("");
-        }
-        return lost;
-    }
-
-    // The state does not show what a task does with an empty list of instances.
-    void judge_dependencies(const state::JobKey& key, const JobFacts& facts,
-                            const std::map<std::string, bool>& gone) {
-        if (!gone.empty() && facts.reads.contains("*"))
-            assumed_
-                ["The templates of these jobs do not show which services they read, and need none "
-                 "that is down"]
-                    .push_back(key);
-        for (const std::string& service : facts.reads) {
-            if (!gone.contains(service) || facts.services.contains(service)) continue;
-            JobOutcome& job = row_of(key);
-            const std::string text =
-                "reads the service " + service + ", which loses its last instance";
-            if (job.missing == 0) job.reason = "may fail: it " + text;
-            job.lost_dependencies.push_back(service);
-            job.lowest = 0;
-            if (gone.at(service)) job.running = job.running_range.first = 0;
-            doubt("The job " + job_label(key) + " " + text + ".");
-        }
-    }
-
-    JobOutcome& row_of(const state::JobKey& key) {
-        const auto found = std::ranges::find(outcome_.jobs, key, &JobOutcome::job);
-        if (found != outcome_.jobs.end()) return *found;
-        const std::int64_t simulated = record_.instances.of(key).before;
-        const std::int64_t count =
-            std::min(simulated, what_if_.jobs.at(key).serving.value_or(simulated));
-        return outcome_.jobs.emplace_back(JobOutcome{.job = key,
-                                                     .before = count,
-                                                     .lowest = count,
-                                                     .running = count,
-                                                     .running_range = {count, count}});
     }
 
     void note_unknown_times(const schema::Job& job, const JobFacts& facts) {
         const state::JobKey key = state::key_of(job);
         const Instances::History& history = record_.instances.of(key);
         if (history.has_new && !facts.has_started)
-            assumed_["These jobs have never started, so their downloads take no time"].push_back(
-                key);
+            assumed_["These jobs have never started, so their downloads take no time"].insert(key);
         if (!job.type().ends_with("batch")) return;
-        if (record_.overdue.contains(key))
-            assumed_["The drain waits until its deadline for the work of these jobs"].push_back(
-                key);
-        if (!facts.has_completed && (record_.overdue.contains(key) ||
-                                     (history.latest() > 0 && outcome_.newly_missing() > 0)))
-            assumed_["The work of these jobs has never finished, so it keeps running"].push_back(
-                key);
+        const auto has_unknown_length = [](const schema::TaskGroup& group) {
+            return std::ranges::any_of(group.tasks(), [](const schema::Task& task) {
+                return !task.has_lifecycle() && !has_known_length(task);
+            });
+        };
+        if (std::ranges::any_of(job.task_groups(), has_unknown_length) &&
+            (record_.overdue.contains(key) ||
+             (history.latest() > 0 && outcome_.newly_missing() > 0)))
+            assumed_["The work of these jobs has never finished, so it keeps running"].insert(key);
     }
 
     const CaseRecord& record_;
     const WhatIf& what_if_;
     const WhatIfCase& changes_;
     WhatIfOutcome& outcome_;
-    std::map<std::string, std::vector<state::JobKey>> assumed_;
+    JobAssumptions assumed_;
 };
 
 }  // namespace

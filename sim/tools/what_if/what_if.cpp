@@ -6,10 +6,12 @@
 #include "engine/scheduler/rebalance/rebalance.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/state/rules/group_index.hpp"
+#include "engine/state/rules/serving.hpp"
 #include "engine/views/causes/words.hpp"
 #include "sim/run/assembly.hpp"
 #include "sim/scenario/reader/imported_cluster.hpp"
 #include "sim/script/workloads/job_builder.hpp"
+#include "sim/tools/what_if/readers.hpp"
 #include "sim/tools/what_if/verdict.hpp"
 #include "sim/world/world.hpp"
 
@@ -25,6 +27,17 @@ constexpr Duration time_without_quorum = std::chrono::minutes{1};
 // Of many cases, only the worst get more than one seed.
 constexpr std::size_t all_seeds_cases_max = 20, repeated_cases = 5;
 
+// A template restarts it, or its checks have not passed since it started.
+bool is_restarting(const state::StateView& view, const state::AllocationRow& row,
+                   const schema::TaskGroup& group) {
+    if (row.job->type().ends_with("batch") || always_fails_checks(group) || state::is_paused(row))
+        return false;
+    return row.body.restart_wish() != 0 || !state::serves(view.tables(), row) ||
+           (row.body.task_states_contain("Waiting for shutdown delay") &&
+            std::ranges::any_of(row.body.task_states(),
+                                [](const auto& task) { return leaving_since(task).has_value(); }));
+}
+
 bool is_starting_or_stopping(const World& world, const state::StateView& view,
                              const state::AllocationRow& row) {
     if (row.client_terminal() || row.client_status == state::ClientStatus::unknown) return false;
@@ -32,8 +45,10 @@ bool is_starting_or_stopping(const World& world, const state::StateView& view,
     if (!view.node(row.node_id) || world.node_with_id(row.node_id).lost()) return false;
     if (row.server_terminal()) return true;
     const schema::TaskGroup& group = *state::indexed_group(row.job, row.body.task_group());
-    if (std::ranges::any_of(group.tasks(), &schema::Task::has_schedule) || always_crashes(group))
+    if (std::ranges::any_of(group.tasks(), &schema::Task::has_schedule) || always_crashes(group) ||
+        (!awaited_variable(group).empty() && row.body.task_states_contain("Missing: ")))
         return false;
+    if (is_restarting(view, row, group)) return true;
     const auto is_pending = [&](const schema::TaskState& task) {
         const auto spec = std::ranges::find(group.tasks(), task.task(), &schema::Task::name);
         return task.state() == "pending" && task.paused().empty() && spec != group.tasks().end() &&
@@ -46,8 +61,9 @@ bool is_starting_or_stopping(const World& world, const state::StateView& view,
             group.update().health_check() != "manual");
 }
 
-// Periodic launches never end, so they do not count.
-bool has_work_before(const World& world, const state::StateView& view, WallTime end) {
+// Periodic launches never end, so they do not count. Only the allocations that `matter` do.
+bool has_work_before(const World& world, const state::StateView& view, WallTime end,
+                     const std::function<bool(const state::AllocationRow&)>& matters) {
     const auto is_launch = [&](const state::JobPtr& job) {
         return job && !job->parent_id().empty() && job->create_index() > world.imported_index();
     };
@@ -62,7 +78,8 @@ bool has_work_before(const World& world, const state::StateView& view, WallTime 
             return true;
     }
     for (const auto& row : view.allocations()) {
-        if (!is_launch(row->job) && is_starting_or_stopping(world, view, *row)) return true;
+        if (!is_launch(row->job) && matters(*row) && is_starting_or_stopping(world, view, *row))
+            return true;
     }
     for (const auto& move : view.tables().of<state::Moves>().all()) {
         if (move->status() == "moving") return true;
@@ -71,14 +88,17 @@ bool has_work_before(const World& world, const state::StateView& view, WallTime 
 }
 
 // A deployment that makes no progress may still fail, and revert its job.
-bool has_deadline_before(const state::StateView& view, WallTime end) {
-    for (const auto& deployment : view.deployments()) {
+bool has_deadline_before(const auto& deployments, WallTime end) {
+    for (const auto& deployment : deployments) {
         for (const schema::DeploymentState& group : deployment->task_groups()) {
             const bool awaits_operator = !group.promoted() && group.desired_canaries() > 0 &&
                                          group.healthy_allocs() >= group.desired_canaries();
-            if (deployment->status() == "running" && !awaits_operator &&
-                group.require_progress_by() != 0 && WallTime{group.require_progress_by()} < end)
-                return true;
+            // Without a progress deadline, it fails with the first unhealthy allocation.
+            const bool may_fail = group.require_progress_by() != 0
+                                      ? WallTime{group.require_progress_by()} < end
+                                      : group.progress_deadline() == 0 &&
+                                            group.placed_allocs() > group.healthy_allocs();
+            if (deployment->status() == "running" && !awaits_operator && may_fail) return true;
         }
     }
     return false;
@@ -106,6 +126,7 @@ public:
     Result<WhatIfOutcome> run(const WhatIf& what_if) {
         const state::StateView before = world_.leader()->view();
         world_.part<Instances>().reset(world_, before, what_if.stuck);
+        begin_to_observe(before);
         outcome_.change = views::listed(changes_.texts);
         const Quorum quorum = quorum_after(what_if, changes_);
         outcome_.servers = quorum.servers;
@@ -131,11 +152,15 @@ public:
             outcome_.has_settled = settle(what_if.horizon);
         }
         if (world_.failure()) return fail(Errc::internal, world_.failure()->message);
+        // Nothing ends a stalled drain without a deadline.
+        outcome_.has_settled |= is_stalled_ && what_if.drain_deadline == Duration{};
         outcome_.time = world_.now() - began_;
+        outcome_.waits = waits_.longest(world_.now());
         world_.part<Instances>().note_stop_orders(world_);
         const ServerProcess* const server = world_.most_advanced();
         judge_case({what_if, changes_, world_.part<Instances>(), before,
-                    server != nullptr ? server->view() : before, began_, world_.now(), overdue_},
+                    server != nullptr ? server->view() : before, began_, world_.now(), overdue_,
+                    is_stalled_},
                    outcome_);
         if (changes_.releases && server != nullptr)
             outcome_.release = migration::release_effects(what_if.state->view, server->view());
@@ -211,15 +236,58 @@ private:
         return promoted_.size() > count;
     }
 
-    bool is_busy(const state::StateView& view, WallTime end) {
-        if (overdue_at_ && world_.now() >= *overdue_at_) note_overdue_jobs(view);
-        if (std::exchange(seen_index_, view.applied_index()) != view.applied_index())
-            was_busy_ = !knows_changes(view) || has_work_before(world_, view, end) ||
-                        (changes_.releases && has_deadline_before(view, end));
-        return was_busy_;
+    void begin_to_observe(const state::StateView& view) {
+        began_index_ = view.applied_index();
+        for (const state::JobPtr& job : view.jobs()) template_delays_.add(*job);
+        for (const auto& request : changes_.requests)
+            template_delays_.add(request->register_job().job());
+        template_delays_.observe(view, world_.now());
+        affected_ = changes_.changed_jobs;
+        for (const std::uint32_t node : changes_.drained_nodes) {
+            for (const auto& row : view.allocations_on(world_.nodes[node].id())) {
+                if (!row->terminal()) affected_.insert(state::job_of(*row));
+            }
+        }
     }
 
-    void note_overdue_jobs(const state::StateView& view) {
+    // What was starting or stopping before the change may never end, and need not for this case.
+    [[nodiscard]] bool has_work(const state::StateView& view, WallTime end) const {
+        return has_work_before(world_, view, end, [&](const state::AllocationRow& row) {
+            return row.body.create_index() > began_index_ ||
+                   row.body.modify_index() > began_index_ || affected_.contains(state::job_of(row));
+        });
+    }
+
+    void note_waits(const state::StateView& view) {
+        constexpr std::size_t small_cluster_nodes_max = 50;
+        const std::chrono::seconds pause{world_.nodes.size() <= small_cluster_nodes_max ? 1 : 10};
+        if (began_index_ == 0 || sampled_index_ == view.applied_index() ||
+            world_.now() < next_sample_at_)
+            return;
+        sampled_index_ = view.applied_index();
+        next_sample_at_ = world_.now() + pause;
+        for (const auto& [job, history] : world_.part<Instances>().all()) {
+            if (history.has_changed) affected_.insert(job);
+        }
+        waits_.sample(view, affected_, world_.now());
+    }
+
+    bool is_busy(const state::StateView& view, WallTime end) {
+        if (overdue_at_ && world_.now() >= *overdue_at_) note_overdue_jobs(view, end);
+        note_waits(view);
+        if (std::exchange(seen_index_, view.applied_index()) != view.applied_index()) {
+            template_delays_.observe(view, world_.now());
+            const auto may_revert = [&](const state::JobKey& job) {
+                return has_deadline_before(view.deployments_of(job), end);
+            };
+            was_busy_ = !knows_changes(view) || has_work(view, end) ||
+                        (changes_.releases && has_deadline_before(view.deployments(), end)) ||
+                        std::ranges::any_of(changes_.broken_jobs, may_revert);
+        }
+        return was_busy_ || !template_delays_.are_over(world_.now());
+    }
+
+    void note_overdue_jobs(const state::StateView& view, WallTime end) {
         overdue_at_.reset();
         for (const std::uint32_t node : changes_.drained_nodes) {
             for (const auto& row : view.allocations_on(world_.nodes[node].id())) {
@@ -227,6 +295,7 @@ private:
                     overdue_.insert(state::job_of(*row));
             }
         }
+        is_stalled_ = !overdue_.empty() && !has_work(view, end);
     }
 
     void pass_a_second() {
@@ -266,10 +335,14 @@ private:
     Prng request_ids_{world_.stream("what-if")};
     WhatIfOutcome outcome_;
     std::ptrdiff_t noticed_{};
-    std::uint64_t seen_index_{};
-    bool awaits_election_{}, was_busy_{};
+    std::uint64_t seen_index_{}, sampled_index_{};
+    std::uint64_t began_index_{};  // 0 while the cluster starts
+    bool awaits_election_{}, was_busy_{}, is_stalled_{};
+    TemplateDelays template_delays_;
+    WaitLog waits_;
+    Instant next_sample_at_{};
     std::optional<Instant> overdue_at_;
-    std::set<state::JobKey> overdue_, promoted_;
+    std::set<state::JobKey> affected_, overdue_, promoted_;
 };
 
 struct CaseResult {

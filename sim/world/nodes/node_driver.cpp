@@ -108,8 +108,11 @@ void NodeDriver::start_pulled(World& world, const client::StartTask& effect) {
             world, Duration{},
             client::TaskStartFailed{effect.key, "the container engine does not answer", true});
     }
+    const char* const time = effect.key.attempt > 1 && environment_number(effect, "SIM_RESTART_NS")
+                                 ? "SIM_RESTART_NS"
+                                 : "SIM_START_NS";
     const Duration delay = world.scenario.world.tasks.start.draw(node.prng()) +
-                           Duration{environment_number(effect, "SIM_START_NS").value_or(0)};
+                           Duration{environment_number(effect, time).value_or(0)};
     if (world.scenario.world.tasks.start_failure.happens(node.prng())) {
         failed_starts_.insert(effect.key);
         world.marks.add("task.start_failed");

@@ -30,6 +30,9 @@ void import_process(World& world, NodeProcess& node, const state::AllocationRow&
         .job = row.job->id(),
         .stop_time = time_setting(row, key.task, "SIM_STOP_NS").value_or(Duration{})};
     if (time_setting(row, key.task, "SIM_HANGS_AFTER_NS")) task.hangs_at = world.now();
+    for (const schema::Task& one : state::indexed_group(row.job, row.body.task_group())->tasks()) {
+        if (one.name() == key.task && !one.templates().empty()) task.definition = {row.job, &one};
+    }
     const std::uint64_t process = node.tasks.add(world, key, task);
     const auto length = time_setting(row, key.task, "SIM_RUN_FOR_NS");
     if (!length) return;
@@ -59,7 +62,9 @@ void NodeProcess::import_allocations(World& world, ImportedJobs& jobs) {
         adoption.add(std::move(allocation), row->job, [&](const schema::TaskState& task) {
             if (task.state() != "running") return migration::Adoption::Process{};
             import_process(world, *this, *row, task);
-            return migration::Adoption::Process{{"imported", ""}};
+            // A template restarts the tasks of a takeover in turn, but the others all at once.
+            const bool has_templates = tasks.find({row->id, task.task(), 1})->definition != nullptr;
+            return migration::Adoption::Process{{"imported", ""}, {}, !has_templates};
         });
         directories.preload(row->id);
         directories.note_run(world, row->id);

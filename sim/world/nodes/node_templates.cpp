@@ -8,6 +8,7 @@
 #include "engine/schema/request.pb.h"
 #include "engine/schema/task.pb.h"
 #include "engine/state/view.hpp"
+#include "sim/scenario/import/template_reads.hpp"
 #include "sim/scenario/task_environment.hpp"
 #include "sim/world/invariants.hpp"
 #include "sim/world/world.hpp"
@@ -69,6 +70,8 @@ bool renders_once(const schema::Task& task) {
 
 bool NodeTemplates::add(World& world, const client::TaskKey& key, const schema::Task& task,
                         bool keeps, bool is_recovered) {
+    if (!task.templates().empty() && has_imported_text(task.templates(0)))
+        return add_imported(world, {key, {}, {}, keeps, is_recovered}, task);
     const std::string needed{variable_of(task, needed_variable_key)};
     const auto block = needed.empty() ? std::ranges::find(task.templates(), watched_template,
                                                           &schema::Template::dest_path)
@@ -179,6 +182,7 @@ void NodeTemplates::fetch(World& world, const templates::Fetch& effect) {
             world.fail("templates", "a node fetches " + open.key + " twice");
     }
     if (effect.source) return fetch_credential(world, effect);
+    if (fetch_service(world, effect)) return;
     auto request = std::make_shared<schema::Request>();
     const std::size_t at = effect.key.find('@');
     request->mutable_query()->set_variable(effect.key.substr(0, at));
@@ -277,12 +281,12 @@ void NodeTemplates::note_update(World& world, Task& task) {
 
 void NodeTemplates::report_change(World& world, const client::TaskFilesChanged& change) {
     Task& task = agent_.tasks.at(agent_.ids.at(change.key));
-    world.judge("templates");
-    if (!follows_block(change, *task.block)) {
+    if (task.block) world.judge("templates");
+    if (task.block && !follows_block(change, *task.block)) {
         world.fail("templates", "allocation " + change.key.allocation.text() +
                                     " does not react to a change as its template block says");
     }
-    if (!std::exchange(task.has_unreported_change, false)) {
+    if (task.block && !std::exchange(task.has_unreported_change, false)) {
         world.fail("templates", "allocation " + change.key.allocation.text() +
                                     " reacts to a template whose file has not changed");
     }
@@ -298,6 +302,7 @@ templates::WorkDone NodeTemplates::work(World& world, const templates::Work& wor
         world.marks.add("template.kept");
         return {};
     }
+    if (!task->second.block) return work_on_import(world, work, effects);
     const auto text = render(world, task->first, effects);
     const FileKey name{task->second.key.allocation, task->second.key.task};
     const auto file = files_.find(name);

@@ -2,7 +2,8 @@
 // reads the variable secret/0, and then secret/1 or secret/2, depending on that value. Different
 // values may give the same text. In a task with a `vault` block, the template reads a leased
 // credential instead, and its text is the lease's id. In a task with `needs_variable`, it reads
-// that variable, and waits while it does not exist.
+// that variable, and waits while it does not exist. The templates of an import read the services
+// that the real ones read (node_imported_templates.cpp).
 //
 // The check "templates" finds an action without a changed file, and a lookup with two fetches.
 #pragma once
@@ -14,6 +15,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "engine/base/prng.hpp"
 #include "engine/templates/watch.hpp"
@@ -25,6 +27,7 @@ class StateView;
 namespace drover::sim {
 
 class World;
+struct TemplateReads;
 
 inline constexpr std::string_view watched_template = "local/config";
 
@@ -66,6 +69,8 @@ private:
         // When the latest rendering began, and the latest one that changed the file.
         Instant began_at{};
         std::optional<Instant> updated_at{};
+        // For each template of an imported task, which has no `block`.
+        std::vector<std::shared_ptr<const TemplateReads>> reads{};
     };
     struct OpenFetch {
         std::string key;
@@ -85,9 +90,19 @@ private:
     [[nodiscard]] templates::WorkDone work(World& world, const templates::Work& work,
                                            templates::Effects& effects);
 
+    // ---- node_imported_templates.cpp
+    // Returns false if no template of the task follows anything that the simulation can change.
+    bool add_imported(World& world, templates::TaskSpec spec, const schema::Task& task);
+    // Returns false if the lookup is not that of a service.
+    bool fetch_service(World& world, const templates::Fetch& effect);
+    [[nodiscard]] templates::WorkDone work_on_import(World& world, const templates::Work& work,
+                                                     templates::Effects& effects);
+
     std::uint32_t node_;
     Prng prng_;
     std::map<FileKey, std::string> files_;
+    // For each lookup, the instances that the real catalog had, as this node has first seen them.
+    std::map<std::string, std::map<std::string, schema::JsonValue>> imported_instances_;
     struct Agent {
         templates::Watch watch{templates::LookupLimits{}};
         std::map<templates::TaskId, Task> tasks;

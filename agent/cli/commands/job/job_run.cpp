@@ -260,14 +260,17 @@ int predict_run(const Invocation& invocation) {
     for (const std::string& warning : parsed.warnings) std::cerr << warning << "\n";
     std::vector<std::string> options;
     if (invocation.flags.on("json-output")) options.emplace_back("--json");
-    return run_what_if(invocation, std::move(options), {parsed.job});
+    return run_what_if(invocation, std::move(options), {parsed.job},
+                       std::array{max_outage_flag, assume_broken_flag});
 }
 
 int job_plan(const Invocation& invocation) {
     if (invocation.flags.on("what-if"))
         return reporting_errors(simulation_error, [&] { return predict_run(invocation); });
-    if (invocation.flags.value("max-outage") != nullptr)
-        return report_error("-max-outage needs -what-if", plan_error_code);
+    for (const std::string name : {"max-outage", "assume-broken"}) {
+        if (invocation.flags.value(name) != nullptr)
+            return report_error("-" + name + " needs -what-if", plan_error_code);
+    }
     jobspec::Parsed parsed = read_job(invocation);
     if (parsed.job.has_multiregion()) {
         const auto regions = regions_of(*invocation.api, job_json(parsed.job));
@@ -390,6 +393,7 @@ std::vector<Command> job_run_commands() {
                              {"json-output", false, "print the plan as JSON"},
                              what_if_flag,
                              max_outage_flag,
+                             assume_broken_flag,
                              template_flag,
                              {"policy-override", false, ""},
                              verbose_flag}),

@@ -27,6 +27,7 @@ constexpr FlagSpec change_flags[]{
     {"survive", true, "lose each `datacenter`, `node` or `server` in turn, and report the worst"},
     {"horizon", true, "the longest time to simulate (default: 2h)"},
     max_outage_flag,
+    assume_broken_flag,
     {"seeds", true, "how many runs to compare (default: by the size of the cluster)"},
     {"timeline", true, "write the worst case to this file as an HTML page"},
 };
@@ -44,6 +45,9 @@ int operator_what_if(const Invocation& invocation) {
     }
     if (!variables.empty() && flags.value("run") == nullptr)
         return report_error("Error: -var and -var-file need -run", simulation_error);
+    if (flags.value("assume-broken") != nullptr && flags.value("run") == nullptr)
+        return report_error("Error: -assume-broken needs -run with the new version's job file",
+                            simulation_error);
     const Flags job_flags = *Flags::parse({{"var", true, {}}, {"var-file", true, {}}}, variables);
     std::vector<schema::Job> jobs;
     for (const std::string& path : flags.values("run")) {

@@ -27,6 +27,7 @@ export interface PredictedCase {
   unknown: string[];
   assumptions: string[];
   lost_data: string[];
+  waits: { text: string; seconds: number }[];
 }
 
 interface Answer {

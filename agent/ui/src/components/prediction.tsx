@@ -45,6 +45,7 @@ export function CaseDetails({ of }: { of: PredictedCase }) {
       {of.jobs.length > JOBS_MAX && <p class="muted">{of.jobs.length - JOBS_MAX} more jobs are not listed.</p>}
       <Facts
         of={{
+          Waits: lines(of.waits.map((wait) => `${capitalized(wait.text)} (${duration(wait.seconds * 1000)}).`)),
           "Lost data": lines(of.lost_data),
           "Other failures": lines(of.failures),
           Unknown: lines(of.unknown),

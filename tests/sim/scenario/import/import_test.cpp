@@ -128,6 +128,36 @@ check:
     EXPECT_EQ(report.message, "");
 }
 
+TEST(Import, a_template_restarts_its_task_only_when_its_service_changes) {
+    const Scenario shop = scenario_with(R"(
+cluster: {nodes: [{count: 3}]}
+load:
+  - job: {id: db, count: 2, at: 2s, service: {check: 5s}}
+  - job:
+      at: 5s
+      hcl: |
+        job "api" {
+          group "main" {
+            task "app" {
+              driver = "exec"
+              template {
+                destination = "local/db"
+                data        = "{{ nomadService `db` }}"
+              }
+            }
+          }
+        }
+)");
+    const auto state =
+        import_state(parse_backup(snapshot_at(shop, std::chrono::seconds{30})).value());
+    for (const auto& [step, restarts] : std::map<std::string, std::uint64_t>{
+             {"crash, target: leader, restart: 5s", 0}, {"scale-job, job: db, count: 1", 1}}) {
+        const RunReport report = run_imported(state, "timeline: [{at: 10s, do: " + step + "}]");
+        EXPECT_EQ(report.message, "") << step;
+        EXPECT_EQ(report.marks.count("task.started"), restarts) << step;
+    }
+}
+
 // Imported nodes start from the records that a takeover from Nomad writes.
 TEST(Import, adopted_tasks_survive_a_crash_at_any_point) {
     const Scenario takeover = scenario_with(R"yaml(

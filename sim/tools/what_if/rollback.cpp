@@ -1,0 +1,114 @@
+#include "sim/tools/what_if/rollback.hpp"
+
+#include "engine/scheduler/reconcile/changes.hpp"
+#include "engine/schema/deployment.pb.h"
+#include "engine/state/rules/group_index.hpp"
+#include "engine/views/causes/words.hpp"
+#include "engine/views/waits/remedies.hpp"
+#include "sim/scenario/task_environment.hpp"
+#include "sim/tools/what_if/outcome.hpp"
+
+namespace drover::sim {
+namespace {
+
+constexpr std::string_view assumed_broken_key = "SIM_ASSUMED_BROKEN";
+
+state::DeploymentPtr first_deployment_of(const CaseRecord& record, const state::JobKey& job) {
+    state::DeploymentPtr first;
+    for (const auto& one : record.after.deployments_of(job)) {
+        if (one->create_index() > record.before.applied_index() &&
+            (!first || one->create_index() < first->create_index()))
+            first = one;
+    }
+    return first;
+}
+
+std::optional<std::uint64_t> last_stable_version(const state::StateView& view,
+                                                 const state::JobKey& key) {
+    std::optional<std::uint64_t> version;
+    for (const auto& job : view.tables().of<state::JobVersions>().all()) {
+        if (job->stable() && state::key_of(*job) == key)
+            version = std::max(version.value_or(0), job->version());
+    }
+    return version;
+}
+
+std::string ending_text(const Rollback& rollback, const state::DeploymentPtr& deployment) {
+    if (!deployment) return "No deployment watches its health, so nothing stops or reverts it.";
+    if (deployment->status() == "successful")
+        return "Its deployment succeeds, because it watches no check, so nothing reverts it.";
+    if (!rollback.fails_after) return "Its deployment does not end by itself.";
+    const std::string fails = "Its deployment fails after " + whole_seconds(*rollback.fails_after);
+    if (rollback.reverts_to)
+        return fails + ", and the job reverts to version " + std::to_string(*rollback.reverts_to) +
+               ".";
+    const bool may_revert =
+        std::ranges::any_of(deployment->task_groups(), &schema::DeploymentState::auto_revert);
+    return fails + (may_revert ? ", and the job has no stable version to revert to."
+                               : ", and nothing reverts it, because auto_revert is not set.");
+}
+
+std::string cost_text(const Rollback& rollback, const JobOutcome* job) {
+    if (job == nullptr || (job->missing == 0 && job->degraded_for == Duration{}))
+        return "The job keeps all its instances.";
+    if (!rollback.whole_after)
+        return "The job is left with " + std::to_string(job->running) + " of " +
+               views::counted(job->running + job->missing, "instance") + ".";
+    return "The job is short of instances for " + whole_seconds(job->degraded_for) +
+           (job->outage == Duration{} ? " and never down"
+                                      : " and down for " + whole_seconds(job->outage)) +
+           ", and has them all again after " + whole_seconds(*rollback.whole_after) + ".";
+}
+
+}  // namespace
+
+bool break_new_groups(const state::JobPtr& stored, const state::JobPtr& original, FailureMode mode,
+                      schema::Job& copy) {
+    for (schema::TaskGroup& group : *copy.mutable_task_groups()) {
+        if (state::indexed_group(stored, group.name()) != nullptr &&
+            !scheduler::needs_replacement(stored, original, group.name()))
+            continue;
+        make_fail(group, mode);
+        set_variable(*group.mutable_tasks(0), assumed_broken_key, 1);
+    }
+    return is_assumed_broken(copy);
+}
+
+bool is_assumed_broken(const schema::Job& copy) {
+    return std::ranges::any_of(copy.task_groups(), [](const schema::TaskGroup& group) {
+        return !variable_of(group.tasks(0), assumed_broken_key).empty();
+    });
+}
+
+Rollback rollback_of(const CaseRecord& record, const state::JobKey& job,
+                     const JobOutcome* outcome) {
+    Rollback rollback{job, record.changes.broken_as};
+    const state::DeploymentPtr deployment = first_deployment_of(record, job);
+    if (deployment) rollback.deployment = deployment->status();
+    if (rollback.deployment == "failed")
+        rollback.fails_after = time_between(deployment->create_time(), deployment->modify_time());
+    const auto stable = last_stable_version(record.before, job);
+    const bool stays = is_assumed_broken(*record.after.job(job));
+    if (!stays) rollback.reverts_to = stable;
+    if (outcome == nullptr || outcome->missing == 0)
+        rollback.whole_after =
+            outcome == nullptr || outcome->degraded_for == Duration{} || outcome->instances.empty()
+                ? Duration{}
+                : outcome->instances.rbegin()->first;
+    rollback.sentences = {
+        "The new version of " + job_label(job) + " is assumed to " +
+            (rollback.assumed == FailureMode::crashes ? "crash at each start."
+                                                      : "run, but never to become healthy."),
+        ending_text(rollback, deployment), cost_text(rollback, outcome)};
+    // A successful deployment makes the broken version the stable one, so the state before counts.
+    if (stays && stable) {
+        rollback.command =
+            "drover job revert " +
+            (job.namespace_ == "default" ? "" : "-namespace " + job.namespace_ + " ") +
+            views::shell_word(job.id) + " " + std::to_string(*stable);
+        rollback.sentences.push_back("`" + rollback.command + "` brings the old version back.");
+    }
+    return rollback;
+}
+
+}  // namespace drover::sim
