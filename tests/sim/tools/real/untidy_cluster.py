@@ -1,4 +1,5 @@
-"""Draws a real cluster with dead servers, failing jobs and little room, and a change to it."""
+"""Draws a real cluster with dead servers, failing jobs, templates, hooks, delays and little room, and a change to it."""
+import copy
 import json
 import os
 import random
@@ -9,6 +10,7 @@ from cluster import SECRET, Cluster, get, run
 from harness import wait_for
 
 SECOND, DRAIN_SECONDS = 10**9, 30
+SHORT_SECONDS, LONG_SECONDS = 2, 20  # of hooks, delays and starts; the limit of a planned outage lies between them
 QUICKLY = {"MaxParallel": 1, "MinHealthyTime": SECOND // 2}
 
 
@@ -18,6 +20,11 @@ class Change(NamedTuple):
     job: str = ""
     lost_nodes: tuple[str, ...] = ()
     drained_node: str = ""
+
+    @property
+    def max_outage_seconds(self) -> int:
+        """The servers need up to 17 seconds to notice a loss."""
+        return 50 if self.flags.startswith("-lose") else 14
 
 
 def task_of(script: str = "exec sleep 3600", memory: int = 20, **keys: Any) -> Any:
@@ -43,6 +50,35 @@ def job_that_falls_sick(id: str, count: int) -> Any:
                   group=service_of(id, Checks=[{"Type": "tcp", "Interval": SECOND, "Timeout": SECOND}]))
 
 
+def draw_seconds(draw: random.Random) -> int:
+    return draw.choice([SHORT_SECONDS, LONG_SECONDS])
+
+
+def draw_readers(draw: random.Random) -> list[Any]:
+    """A service, and a job whose template reads it. The reader listens only some time after each start."""
+    template = {"EmbeddedTmpl": f'{{{{ range nomadService "store" }}}}{{{{ .Address }}}}:{{{{ .Port }}}} {{{{ print "{SECRET}" }}}}{{{{ end }}}}', "DestPath": "local/store",
+                "Splay": draw.choice([0, SECOND])} | draw.choice([{}, {}, {"Rolling": True}, {"ChangeMode": "noop"}, {"ChangeMode": "signal", "ChangeSignal": "SIGCONT"}])
+    if draw.random() < 0.3:
+        template["Wait"] = {"Min": 3 * SECOND, "Max": 4 * SECOND}
+    listen = f"import socket, time\ntime.sleep({draw_seconds(draw)})\ns = socket.create_server(('', $NOMAD_PORT_port))\nwhile True: s.accept()[0].close()"
+    reader = service_of("front", Checks=[{"Type": "tcp", "Interval": SECOND, "Timeout": SECOND}]) | {"Update": QUICKLY}
+    return [job_of("store", draw.choice([1, 1, 2]), task_of(), group=service_of("store") | {"Migrate": QUICKLY | {"MaxSurge": draw.randint(0, 1)}}, Priority=90),
+            job_of("front", 2, task_of(f'exec /usr/bin/python3 -S -c "{listen}"', Templates=[template]), Priority=90,
+                   group=reader | {"RestartPolicy": {"Mode": "delay", "Delay": SECOND, "Attempts": 50, "Interval": 600 * SECOND}})]
+
+
+def draw_hooked(draw: random.Random) -> Any:
+    """The command of its hook either states its length, or hides it."""
+    hook = task_of(f"sleep {draw_seconds(draw)}" + draw.choice(["", "; true"]), Name="hook", Lifecycle={"Hook": draw.choice(["prestart", "poststop"])})
+    return job_of("hooked", draw.choice([1, 1, 2]), task_of(), hook, group={"Update": QUICKLY | {"MaxParallel": draw.randint(1, 2)}}, Priority=90)
+
+
+def draw_delayed(draw: random.Random) -> Any:
+    delay, is_of_group = {"ShutdownDelay": draw_seconds(draw) * SECOND}, draw.random() < 0.5
+    return job_of("delayed", draw.randint(1, 2), task_of(**({} if is_of_group else delay)), Priority=90,
+                  group=service_of("delayed") | {"Update": QUICKLY | {"MaxParallel": draw.randint(1, 2)}} | (delay if is_of_group else {}))
+
+
 def file_of(job: Any) -> str:
     Path(f"{job['ID']}.json").write_text(json.dumps({"Job": job}))
     return f"{job['ID']}.json"
@@ -63,7 +99,7 @@ class UntidyCluster(Cluster):
         run("drover", f"operator scheduler set-config -preempt-service-scheduler={draw.choice(['true', 'false'])}")
         self.jobs = {job["ID"]: job for job in self.draw_jobs()}
         for job in self.jobs.values():
-            run("drover", f"job run -detach={str(job['ID'] not in ('db', 'unhealthy')).lower()} -json {file_of(job)}")
+            run("drover", f"job run -detach={str(job['ID'] not in ('db', 'store', 'unhealthy')).lower()} -json {file_of(job)}")
         Path("sick").touch()
         self.servers = ["server1", "server2", "server3"]
         if draw.random() < 0.4:
@@ -81,10 +117,12 @@ class UntidyCluster(Cluster):
             [job_of("report", 1, task_of("true", draw.choice([20, 400])), Type="batch", ParameterizedJob={}, Datacenters=draw.choice([["west"], ["*"]]))],
             [job_of("crashes", 2, task_of("exit 1"), Priority=90)],
             [job_that_falls_sick("unhealthy", draw.randint(2, 6))],
-            [job_of("slow", 1, task_of(), task_of("sleep 3", Name="init", Lifecycle={"Hook": "prestart"}), Priority=90)],
             [job_of("apart", draw.randint(2, 3), task_of(), Constraints=[{"Operand": "distinct_hosts"}], Priority=90)],
             [job_of("cache", draw.randint(2, 4), task_of(memory=250), Priority=55)]]
-        return [job for jobs in optional if draw.random() < 0.45 for job in jobs] + [job_of("web", draw.randint(2, 5), task_of(memory=250))]
+        timed = draw.sample([draw_readers(draw), [draw_hooked(draw)], [draw_delayed(draw)]], draw.randint(1, 2))
+        self.timed = [job["ID"] for jobs in timed for job in jobs]
+        chosen = timed + [jobs for jobs in optional if draw.random() < 0.35]
+        return [job for jobs in chosen for job in jobs] + [job_of("web", draw.randint(2, 5), task_of(memory=250))]
 
     def lose_server(self, name: str) -> None:
         self.lose(name)
@@ -94,6 +132,14 @@ class UntidyCluster(Cluster):
     def draw_change(self) -> Change:
         draw = self.draw
         node, server, count = draw.choice(list(self.nodes)), draw.choice(self.servers), draw.randint(1, 12)
+        timed = draw.choice([name for name in self.timed if name != "front"])
+        if draw.random() < 0.6:
+            node = min(one["NodeName"] for one in get(f"job/{timed}/allocations"))
+        updated = copy.deepcopy(self.jobs[timed])
+        if timed == "store" and draw.random() < 0.3:
+            updated["TaskGroups"][0]["Services"][0]["Name"] = "store-main"
+        else:
+            updated["TaskGroups"][0]["Tasks"][0]["Env"]["RELEASE"] = "2"
         id, datacenter = next(one["ID"] for one in get("nodes") if one["Name"] == node), self.nodes[node]
         lost = tuple(name for name in self.nodes if self.nodes[name] == datacenter)
         larger = job_of("web", self.jobs["web"]["TaskGroups"][0]["Count"], task_of(memory=draw.choice([260, 700])), group={"Update": QUICKLY | {"Canary": 1}})
@@ -103,6 +149,6 @@ class UntidyCluster(Cluster):
             Change(f"-lose-datacenter {datacenter}", lambda: self.lose(*lost), lost_nodes=lost),
             Change(f"-lose-server {server}", lambda: self.lose_server(server)),
             *[Change(f"-drain {node} -drain-deadline {DRAIN_SECONDS}s",
-                     command(f"node drain -enable -yes -detach -deadline {DRAIN_SECONDS}s {id}"), drained_node=node)] * 2,
+                     command(f"node drain -enable -yes -detach -deadline {DRAIN_SECONDS}s {id}"), drained_node=node)] * 4,
             Change(f"-scale web={count}", command(f"job scale -detach web {count}"), "web"),
-            *[Change(f"-run {file_of(job)}", command(f"job run -detach -json {file_of(job)}"), job["ID"]) for job in (larger, new)]])
+            *[Change(f"-run {file_of(job)}", command(f"job run -detach -json {file_of(job)}"), job["ID"]) for job in (larger, new, *[updated] * 4)]])
