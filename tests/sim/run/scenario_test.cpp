@@ -118,7 +118,7 @@ TEST(Report, says_why_a_job_that_was_waited_for_has_no_place) {
     ASSERT_TRUE(scenario) << scenario.error().message;
     const RunReport report = run(*scenario, 1, nullptr);
     EXPECT_EQ(report.check, "eventually");
-    EXPECT_NE(report.message.find("needs 1500 MHz of CPU; the freest node has 500 MHz"), std::string::npos)
+    EXPECT_TRUE(report.message.contains("needs 1500 MHz of CPU; the freest node has 500 MHz"))
         << report.message;
 }
 
