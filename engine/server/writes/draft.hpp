@@ -54,6 +54,8 @@ struct Draft {
 
 [[nodiscard]] Result<Draft> draft_restart_job(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_fence_node(const DraftContext& context);
+// Whether the scheduler has yet to give up an allocation that the fence must cover.
+[[nodiscard]] bool fence_awaits_plan(const state::StateView& view, const schema::Request& request);
 // The entry is null unless this heartbeat confirms a restore.
 [[nodiscard]] Draft draft_restore_confirmation(const DraftContext& context);
 [[nodiscard]] Result<Draft> draft_update_deployment(const DraftContext& context);

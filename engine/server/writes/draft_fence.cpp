@@ -1,11 +1,28 @@
 // Requests that end the waits for a node: an operator's fence, and the node's own confirmation of a
 // restore. See state/holding.hpp.
 #include "engine/control/watchers/fences.hpp"
+#include "engine/schema/scheduler_configuration.pb.h"
 #include "engine/server/writes/draft.hpp"
 #include "engine/state/rules/csi.hpp"
 #include "engine/state/rules/holding.hpp"
 
 namespace drover::server {
+
+// A live allocation cannot be fenced in advance: its node may return, and run it again.
+bool fence_awaits_plan(const state::StateView& view, const schema::Request& request) {
+    const Uuid id = state::to_uuid(request.fence_node());
+    const auto& settings = view.scheduler_configuration();
+    if (!state::is_away(view.tables(), id) ||
+        (settings && (settings->pause_eval_broker() || settings->held())))
+        return false;
+    for (const state::AllocationPtr& row : view.allocations_on(id)) {
+        if (row->terminal() || !state::time_to_stop_alone(*row)) continue;
+        for (const auto& evaluation : view.evaluations_of(state::job_of(*row))) {
+            if (evaluation->status() == "pending" && evaluation->wait_until() == 0) return true;
+        }
+    }
+    return false;
+}
 
 Result<Draft> draft_fence_node(const DraftContext& context) {
     const state::StateView& view = context.view;

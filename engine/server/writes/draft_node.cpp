@@ -155,9 +155,14 @@ Draft draft_disk_event(const DraftContext& context, const schema::Node& node) {
     return Draft{sealed(std::move(entry))};
 }
 
-// The entry for a disk event restates the node's status. If it is dropped, a later heartbeat adds
-// the event.
-bool restates_node_status(const state::StateView& view, const schema::Entry& entry) {
+// The entry for a disk event restates the node's status, and the one for a missing pool restates the
+// whole node. If either is dropped, a later heartbeat writes it.
+bool restates_node(const state::StateView& view, const schema::Entry& entry) {
+    if (entry.has_register_node()) {
+        const schema::Node& copy = entry.register_node().node();
+        const state::NodePtr node = view.node(state::to_uuid(copy.id()));
+        return node && node->modify_index() == copy.modify_index();
+    }
     if (!entry.has_change_node_status()) return false;
     const schema::NodeStatusChange& change = entry.change_node_status();
     const state::NodePtr node = view.node(state::to_uuid(change.node_id()));
@@ -365,7 +370,7 @@ std::span<const Write> node_writes() {
               [](const AppliedWrite& written) {
                   fill_node_response(written, written.entry.register_node().evaluations());
               }},
-        Write{schema::Request::kUpdateNodeStatus, RecheckedView{restates_node_status},
+        Write{schema::Request::kUpdateNodeStatus, RecheckedView{restates_node},
               draft_node_status,
               [](const AppliedWrite& written) {
                   fill_node_response(written, written.entry.change_node_status().evaluations());
@@ -384,7 +389,7 @@ std::span<const Write> node_writes() {
               [](const AppliedWrite& written) {
                   fill_node_response(written, written.entry.purge_node().evaluations());
               }},
-        Write{schema::Request::kFenceNode, AppliedView{}, draft_fence_node,
+        Write{schema::Request::kFenceNode, ScheduledView{fence_awaits_plan, "the scheduler has not marked the node's allocations as lost yet; try again"}, draft_fence_node,
               [](const AppliedWrite& written) {
                   fill_node_response(written,
                                      written.entry.fence_node().allocations().evaluations());

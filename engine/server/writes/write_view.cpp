@@ -46,6 +46,11 @@ Result<LeaderDraft> draft_from_view(const WriteView& view, const schema::Request
                 return LeaderDraft{.hold_reason = settled.timeout_message};
             return draft_from(applied);
         },
+        [&](const ScheduledView& scheduled) -> Result<LeaderDraft> {
+            if (!scheduled.awaits_plan(applied, request)) return draft_from(applied);
+            SOMETIMES("server.write_awaits_plan");
+            return LeaderDraft{.hold_reason = scheduled.timeout_message};
+        },
         [&](const RecheckedView& rechecked) {
             auto result = draft_from(applied);
             if (!result || !result->draft.entry) return result;

@@ -44,6 +44,12 @@ struct SettledView {
     const char* timeout_message;
 };
 
+// The applied state, once the scheduler has done the work that the draft builds on.
+struct ScheduledView {
+    bool (*awaits_plan)(const state::StateView& view, const schema::Request& request);
+    const char* timeout_message;
+};
+
 // The applied state, for a write that its sender repeats anyway. An entry that restates a value of
 // the applied state is dropped if an entry in flight changes that value.
 struct RecheckedView {
@@ -55,7 +61,7 @@ struct RecheckedView {
 struct FutureView {};
 
 using WriteView = std::variant<NoView, AppliedView, OrderedView, CommittedView, SettledView,
-                               RecheckedView, FutureView>;
+                               ScheduledView, RecheckedView, FutureView>;
 
 // Returns the sender whose writes of this kind must be applied one at a time, or null.
 [[nodiscard]] const std::string* ordered_sender(const WriteView& view,

@@ -7,6 +7,7 @@
 
 #include "engine/control/leader/leader.hpp"
 #include "engine/server/writes/writes.hpp"
+#include "engine/state/features.hpp"
 #include "tests/engine/server/requests.hpp"
 
 namespace drover::server {
@@ -81,6 +82,43 @@ TEST(WriteView, a_registration_that_preserves_resources_waits_for_a_change_of_it
     leader.propose(leader.entry_of(register_job(service_job("web", 1, 200))));
     EXPECT_STREQ(leader.draft(preserving)->hold_reason, "the job is being changed; try again");
     EXPECT_TRUE(leader.entry_of(register_job(service_job("web", 2)))) << "it copies nothing";
+}
+
+TEST(WriteView, a_change_of_kind_waits_for_the_entries_that_give_its_job_work) {
+    DraftingLeader leader;
+    leader.apply(register_node(1));
+    leader.apply(node_status(1, "ready"));
+    leader.apply(register_job(service_job("web", 1)));
+    schema::Job system = service_job("web", 1);
+    system.set_type("system");
+    EXPECT_TRUE(leader.entry_of(register_job(system)));
+    leader.propose_placement();
+    EXPECT_TRUE(leader.draft(register_job(system))->hold_reason);
+
+    schema::Job batch = service_job("report", 1);
+    batch.set_type("batch");
+    schema::Job periodic = batch;
+    periodic.mutable_periodic()->add_specs("@daily");
+    EXPECT_TRUE(leader.entry_of(register_job(periodic)));
+    leader.propose(leader.entry_of(register_job(batch)));
+    EXPECT_TRUE(leader.draft(register_job(periodic))->hold_reason);
+}
+
+TEST(WriteView, the_repair_of_a_pool_does_not_undo_a_registration_in_flight) {
+    DraftingLeader leader;
+    const auto level = control::new_entry({WallTime{1}, leader.ids});
+    level->mutable_change_feature_level()->set_level(state::names_level);
+    control::seal(*level);
+    schema::Request registration = register_node(1);
+    registration.mutable_register_node()->mutable_node()->set_node_pool("edge");
+    const control::EntryPtr without_pool = leader.entry_of(registration);
+    ASSERT_EQ(leader.state.apply(++leader.index, *level).outcome, state::Applied::done);
+    ASSERT_EQ(leader.state.apply(++leader.index, *without_pool).outcome, state::Applied::done);
+    EXPECT_TRUE(leader.entry_of(node_status(1, "ready"))->has_register_node());
+
+    registration.mutable_register_node()->mutable_node()->set_http_addr("10.1.1.1:4646");
+    leader.propose(leader.entry_of(registration));
+    EXPECT_FALSE(leader.entry_of(node_status(1, "ready")));
 }
 
 TEST(WriteView, a_purge_evaluates_the_job_of_a_plan_in_flight) {

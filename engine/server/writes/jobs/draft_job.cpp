@@ -73,16 +73,6 @@ void keep_resources(const state::StateView& view, schema::Job& job) {
     }
 }
 
-// keep_resources() copies from the stored job, and would undo a change of it that is in flight.
-std::optional<std::uint64_t> version_of_preserved_job(const state::StateView& view,
-                                                      const schema::Request& request) {
-    if (!request.register_job().preserve_resources()) return std::nullopt;
-    const schema::Job& job = request.register_job().job();
-    const state::JobPtr stored =
-        view.job({job.namespace_().empty() ? namespace_of(request) : job.namespace_(), job.id()});
-    return stored ? stored->job_modify_index() : 0;
-}
-
 // The counts and resources that a job keeps of its stored version multiply like its own.
 Result<void> check_preserved(const DraftContext& context, const schema::Job& job) {
     const auto& request = context.request.register_job();
@@ -116,6 +106,28 @@ std::string kind_of(const schema::Job& job, bool dispatched) {
     return job.has_parameterized_job() && !dispatched ? "parameterized" : "plain";
 }
 
+bool is_for_every_node(const schema::Job& job) {
+    return job.type() == "system" || job.type() == "sysbatch";
+}
+
+// keep_resources() copies from the stored job, and would undo a change of it that is in flight.
+// check_kind() would miss such a change, or a plan, that gives the job work of another kind. A new
+// job of the usual kind needs no look ahead, because no parent can have launched anything yet.
+std::optional<std::uint64_t> version_of_replaced_job(const state::StateView& view,
+                                                     const schema::Request& request) {
+    const schema::Job& job = request.register_job().job();
+    const state::JobKey key{job.namespace_().empty() ? namespace_of(request) : job.namespace_(),
+                            job.id()};
+    const state::JobPtr stored = view.job(key);
+    const std::string kind = kind_of(job, stored && stored->dispatched());
+    const bool changes_kind = stored ? kind != kind_of(*stored, stored->dispatched()) ||
+                                           is_for_every_node(*stored) != is_for_every_node(job)
+                                     : kind != "plain";
+    if (!changes_kind && !request.register_job().preserve_resources()) return std::nullopt;
+    return stored ? 2 * stored->job_modify_index() + (changes_kind && has_work(view, key) ? 1 : 0)
+                  : 0;
+}
+
 // What a job has running belongs to its kind: under another one nobody would ever stop it.
 Result<void> check_kind(const state::StateView& view, const schema::Job& job) {
     const state::JobKey key = state::key_of(job);
@@ -123,10 +135,7 @@ Result<void> check_kind(const state::StateView& view, const schema::Job& job) {
     if (!stored) return {};
     const std::string before = kind_of(*stored, stored->dispatched());
     const std::string after = kind_of(job, stored->dispatched());
-    const auto on_every_node = [](const schema::Job& one) {
-        return one.type() == "system" || one.type() == "sysbatch";
-    };
-    const bool other_type = on_every_node(*stored) != on_every_node(job);
+    const bool other_type = is_for_every_node(*stored) != is_for_every_node(job);
     const bool orphans = before != after ? !stored->stop() || has_work(view, key)
                                          : other_type && has_work(view, key);
     if (!orphans) return {};
@@ -416,7 +425,7 @@ Result<Draft> draft_evaluate_job(const DraftContext& context) {
 std::span<const Write> job_writes() {
     static constexpr std::array table{
         Write{schema::Request::kRegisterJob,
-              SettledView{version_of_preserved_job, "the job is being changed; try again"},
+              SettledView{version_of_replaced_job, "the job is being changed; try again"},
               draft_register_job, fill_registered_job_response},
         Write{schema::Request::kDeregisterJob, AppliedView{}, draft_deregister_job,
               [](const AppliedWrite& written) {
