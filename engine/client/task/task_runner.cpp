@@ -131,6 +131,7 @@ void TaskRunner::recover(const Assignment& assignment, Turn& turn) {
     if (!first_start_ && assignment.runs_to_completion() && state().started_at() > 0)
         first_start_ = turn.now - std::max(turn.wall - WallTime{state().started_at()}, Duration{});
     if (stage_ == Record::STARTED && handle_) {
+        if (assignment.group().max_run_duration() > 0) SOMETIMES("client.run_limit_resumed");
         phase_ = Recovering{};
         RecoverTask asked{key(), *handle_, assignment.task(name_)};
         // Templates are kept up to date with what they saw: `env` is then the whole environment.

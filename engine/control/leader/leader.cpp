@@ -12,6 +12,7 @@
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/schema/scheduler_configuration.pb.h"
+#include "engine/state/disruptions/moves.hpp"
 #include "engine/state/features.hpp"
 #include "engine/state/rules/scheduler_configuration.hpp"
 
@@ -70,6 +71,9 @@ void Leader::take_over(const state::StateView& applied, Moment moment) {
     drainer_.take_over(applied);
     surges_.take_over(applied, moment.now);
     rebalancer_.wake(applied, moment.now);
+    for (const auto& move : applied.tables().of<state::Moves>().all()) {
+        if (state::is_open(*move)) SOMETIMES("control.open_move_inherited");
+    }
     periodic_.take_over(applied, moment);
     // The one before may have woken some that are blocked here again.
     blocked_.anything_changed(applied);

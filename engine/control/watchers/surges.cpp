@@ -1,5 +1,6 @@
 #include "engine/control/watchers/surges.hpp"
 
+#include "engine/base/sometimes.hpp"
 #include "engine/schema/objects/surge.hpp"
 #include "engine/state/disruptions/surge.hpp"
 
@@ -52,8 +53,11 @@ void SurgeWatcher::changed(const state::Changes& changes, const state::StateView
         const Uuid id = state::to_uuid(node->id());
         const bool drains = node->has_drain_strategy() && after.node(id);
         if (drains ? !draining_.insert(id).second : draining_.erase(id) == 0) continue;
-        for (const state::AllocationPtr& row : after.allocations_on(id))
+        for (const state::AllocationPtr& row : after.allocations_on(id)) {
+            if (!drains && !row->terminal() && evaluated_.contains(state::job_of(*row)))
+                SOMETIMES("control.drain_ends_under_surge");
             touch(state::job_of(*row), after, now);
+        }
     }
     for (const state::AllocationPtr& row : changes.of<state::Allocations>()) {
         if (state::is_surge(*row) || draining_.contains(row->node_id) ||

@@ -1,3 +1,4 @@
+#include "engine/base/sometimes.hpp"
 #include "engine/scheduler/feasible/fit.hpp"
 
 #include <algorithm>
@@ -161,6 +162,7 @@ const char* unit_misfit(const state::StateView& view, const schema::Node& node,
         const bool is_new = stored == nullptr || stored->node_id != node_id;
         if (is_new && !units.gives(resources)) return reasons.not_given;
     }
+    if (!free) SOMETIMES("scheduler.device_or_core_taken_during_plan");
     return free ? nullptr : reasons.held_twice;
 }
 
@@ -203,6 +205,7 @@ std::string misfit(const state::StateView& view, const schema::Node& node,
     }
     if (const char* dimension = exceeded(capacity_of(node), used)) return dimension;
     if (ports_asked && !ports_fit(view, node, gone, arriving, batched)) {
+        SOMETIMES("scheduler.port_taken_during_plan");
         return "reserved node/alloc port collision";
     }
     const char* reason = volume_misfit(view, node_id, leaving, arriving);
