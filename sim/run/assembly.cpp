@@ -17,8 +17,11 @@
 #include "sim/checks/placement/failure_log.hpp"
 #include "sim/checks/placement/machine_resources.hpp"
 #include "sim/checks/placement/single_instances.hpp"
+#include "sim/checks/raft/election_timing.hpp"
 #include "sim/checks/server_invariants.hpp"
+#include "sim/checks/tasks/adopted_tasks.hpp"
 #include "sim/checks/tasks/task_checker.hpp"
+#include "sim/checks/tasks/template_delays.hpp"
 #include "sim/run/narration/narrator.hpp"
 #include "sim/script/faults/disk_faults.hpp"
 #include "sim/script/faults/faults.hpp"
@@ -26,6 +29,7 @@
 #include "sim/script/faults/swarm.hpp"
 #include "sim/script/workloads/acl_tokens.hpp"
 #include "sim/script/workloads/backups.hpp"
+#include "sim/script/workloads/cluster_import.hpp"
 #include "sim/script/workloads/csi_operators.hpp"
 #include "sim/script/workloads/drains.hpp"
 #include "sim/script/workloads/event_subscribers.hpp"
@@ -87,6 +91,10 @@ World make_world(const Scenario& scenario, std::uint64_t seed, Trace trace, Back
     parts.add(WaitChecker{});
     parts.add(Interference{});
     parts.add(WaitOperator{root});
+    parts.add(ClusterImport{});
+    parts.add(AdoptedTasks{});
+    parts.add(TemplateDelays{});
+    parts.add(ElectionTiming{});
     if (scenario.cluster.knobs.snapshot_interval) parts.add(ScheduledSnapshots{root});
     // The narrator reads whole tables, which would take too long in a large world.
     if (trace.is_written() && !scenario.large) parts.add(Narrator{write_note_to_trace});

@@ -18,6 +18,7 @@
 #include "sim/checks/variable_keys.hpp"
 #include "sim/run/job_report.hpp"
 #include "sim/script/faults/disk_faults.hpp"
+#include "sim/script/workloads/cluster_import.hpp"
 #include "sim/script/workloads/drains.hpp"
 #include "sim/script/workloads/members.hpp"
 #include "sim/script/workloads/rollouts.hpp"
@@ -245,6 +246,7 @@ std::string Convergence::missing(const World& world, bool in_full) {
     if (!world.part<Members>().settled()) return "a membership change is not acknowledged yet";
     if (!world.part<DiskFaults>().are_repaired()) return "a damaged server is not repaired yet";
     if (!world.part<Drains>().settled()) return "a drain request is not acknowledged yet";
+    if (!world.part<ClusterImport>().settled()) return "an import is not released yet";
     if (!world.part<Rollouts>().settled()) return "an operator's request is still pending";
     if (!world.part<Workload>().settled()) return "a job's registration is not acknowledged yet";
     if (auto reason = world.part<WaitOperator>().unfinished(); !reason.empty()) return reason;

@@ -5,6 +5,7 @@
 #include "sim/model/tasks/events.hpp"
 #include "sim/model/tasks/obligations.hpp"
 #include "sim/model/tasks/stops.hpp"
+#include "sim/script/workloads/cluster_import.hpp"
 #include "sim/world/world.hpp"
 
 namespace drover::sim {
@@ -87,6 +88,10 @@ void AgentMonitor::restart(World& world, const NodeProcess& node) {
     for (auto& [id, tracked] : memory_.allocations) {
         agent_restarted(tracked.allocation, now_);
         tracked.obligation = {};
+        for (task_model::Task& task : tracked.allocation.tasks) {
+            task.process.is_adopted =
+                world.part<ClusterImport>().is_adopted({id, task.name(), task.attempt});
+        }
     }
 }
 

@@ -15,7 +15,7 @@ void files_changed(Task& task, const Change& change, Instant now) {
     process.actions_due = due;
     process.actions.insert(change.actions.begin(), change.actions.end());
     if (!change.restarts) return;
-    if (change.is_rolling) {
+    if (change.is_rolling || process.is_adopted) {
         process.has_outdated_files = true;
     } else if (process.restart.earliest == never) {
         process.restart = {now, due};

@@ -45,6 +45,7 @@ struct Process {
     bool has_outdated_files{};      // it waits for a rolling restart
     std::uint64_t template_slot{};  // the restart slot in which it stops for a template alone
     bool predates_job_restart{}, predates_agent{};
+    bool is_adopted{};  // from Nomad, so its restart for a template is a rolling one
     bool was_healthy_plugin{};
     Instant script_failed_at = never;  // with fail_on_error
     std::set<std::string> actions;     // the signals and scripts that changes call for

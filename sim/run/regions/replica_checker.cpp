@@ -2,8 +2,11 @@
 
 #include <algorithm>
 
+#include "engine/base/sometimes.hpp"
+#include "engine/schema/federation.pb.h"
 #include "engine/state/rules/global_rows.hpp"
 #include "engine/state/rules/names.hpp"
+#include "sim/run/regions/gateway_host.hpp"
 
 namespace drover::sim {
 namespace {
@@ -33,10 +36,18 @@ bool is_replicated(const state::StateView& source, const state::StateView& repli
 }
 
 // A restored snapshot brings deleted tokens back and loses new ones.
-bool was_any_restored(const Wan& wan) {
-    return std::ranges::any_of(wan.regions, [](const SimulatedRegion& region) {
-        return region.latest.table_index(state::Table::restoration_pieces) > 1;
-    });
+bool was_restored(const SimulatedRegion& region) {
+    return region.latest.table_index(state::Table::restoration_pieces) > 1;
+}
+
+bool was_any_restored(const Wan& wan) { return std::ranges::any_of(wan.regions, was_restored); }
+
+// guides/regions.md: "A replica applies nothing [...] if the authority was restored from a snapshot
+// and differs. `operator region status` shows the difference."
+bool reports_hold(const SimulatedRegion& replica) {
+    const ServerProcess* const leader = replica.world->leader();
+    const auto status = leader ? replica.hosts[leader->number()]->status() : nullptr;
+    return status && status->replication().problem().contains("replication is on hold");
 }
 
 }  // namespace
@@ -65,16 +76,21 @@ void ReplicaChecker::check_order(const SimulatedRegion& region) const {
 }
 
 void ReplicaChecker::check_tokens(const SimulatedRegion& region, const state::StateView& before) {
+    // The restore of another region changes nothing here, unless an operator accepts that.
+    const bool may_go_back = history_.was_forced || was_restored(region);
     for (const auto& token : before.tables().of<state::AclTokens>().all()) {
         const Uuid accessor = state::AclTokens::key(*token);
-        if (!region.latest.find<state::AclTokens>(accessor))
-            deleted_.emplace(region.spec->name, accessor);
+        if (region.latest.find<state::AclTokens>(accessor)) continue;
+        deleted_.emplace(region.spec->name, accessor);
+        const auto created = history_.tokens.find(token->name());
+        if (created != history_.tokens.end() && !created->second.may_be_deleted && !may_go_back)
+            region.world->fail("replication",
+                               "token " + token->name() + " is gone, but nobody has deleted it");
     }
     for (const auto& token : region.latest.tables().of<state::AclTokens>().all()) {
         const Uuid accessor = state::AclTokens::key(*token);
         const std::string& name = token->name();
-        if (deleted_.contains({region.spec->name, accessor}) && !history_.was_forced &&
-            !was_any_restored(wan_))
+        if (deleted_.contains({region.spec->name, accessor}) && !may_go_back)
             region.world->fail("replication", "the deleted token " + name + " has returned");
         const auto requests = history_.token_requests.find(name);
         if (requests == history_.token_requests.end()) continue;
@@ -126,6 +142,11 @@ std::string ReplicaChecker::difference() const {
             return "region " + region.spec->name + " has no cluster ID";
         const SimulatedRegion* const source = authority_of(region);
         if (source == nullptr) continue;
+        // The authority itself is on hold if it has yet to learn of its own appointment.
+        if (was_any_restored(wan_) && (reports_hold(region) || reports_hold(*source))) {
+            SOMETIMES("checks.replication_on_hold");
+            continue;
+        }
         for (const SimulatedRegion* const one : {&region, source}) {
             const schema::Region* const row = state::region_row(one->latest.tables());
             if (row == nullptr || row->authority().region() != source->name())

@@ -3,6 +3,7 @@
 #include "engine/views/waits/wait_kinds.hpp"
 #include "sim/script/faults/invocation.hpp"
 #include "sim/script/workloads/backups.hpp"
+#include "sim/script/workloads/cluster_import.hpp"
 #include "sim/script/workloads/waits/wait_operator.hpp"
 
 namespace drover::sim {
@@ -93,6 +94,16 @@ constexpr Verb recovery_rows[]{
                 "snapshot",
      .impact = Impact::restore,
      .action = [](Invocation& call) { call.world.part<Backups>().restore(call.world); }},
+    {.form = {"import-cluster", Actors::nobody, {"for"}},
+     .summary = "The cluster goes through [a move from Nomad](#imports), and is held for 5s by "
+                "default",
+     .impact = Impact::restore,
+     .action =
+         [](Invocation& call) {
+             if (!call.world.part<ClusterImport>().begin(call.world, call.lasting()))
+                 call.skip(
+                     "another import was under way, or no server ran at the newest feature level");
+         }},
     {.form = {"abandon-cluster", Actors::nodes, {"gap"}},
      .summary = "An operator tells the node to [abandon its lost "
                 "cluster](../operations/backup.md#after-a-restore)",

@@ -1,10 +1,13 @@
 #include "sim/script/workloads/backups.hpp"
 
+#include <algorithm>
 #include <vector>
 
 #include "engine/schema/request.pb.h"
 #include "engine/schema/server.pb.h"
 #include "sim/scenario/verb.hpp"
+#include "sim/script/workloads/job_builder.hpp"
+#include "sim/script/workloads/members.hpp"
 #include "sim/world/world.hpp"
 
 namespace drover::sim {
@@ -14,7 +17,7 @@ constexpr Duration timeout = std::chrono::seconds{10};
 constexpr Duration backup_retry_delay = std::chrono::milliseconds{500};
 
 void send_to_leader(World& world, const schema::Request& request,
-                    void (*then)(World&, const server::ResponsePtr&)) {
+                    const std::function<void(World&, const server::ResponsePtr&)>& then) {
     const auto again = [request, then](World& later) { send_to_leader(later, request, then); };
     const ServerProcess* const leader = world.leader();
     if (leader == nullptr) return world.after(backup_retry_delay, again);
@@ -27,6 +30,19 @@ void send_to_leader(World& world, const schema::Request& request,
                        });
 }
 
+bool may_replace_servers(const World& world) {
+    const auto is_in_order = [&](const ServerProcess& server) {
+        return server.runs() && server.release().empty() && !world.frozen(server.number()) &&
+               server.disk_health() == ServerProcess::DiskHealth::good &&
+               server.conf().voters.size() == world.servers.size();
+    };
+    const Scenario& scenario = world.scenario;
+    return scenario.clients.empty() && !scenario.is_region &&
+           !scenario.cluster.knobs.snapshot_interval && world.part<Members>().settled() &&
+           world.part<Members>().out_count() == 0 &&
+           std::ranges::all_of(world.servers, is_in_order);
+}
+
 }  // namespace
 
 std::uint64_t restore_index_of(const ServerProcess& server) {
@@ -35,7 +51,7 @@ std::uint64_t restore_index_of(const ServerProcess& server) {
 
 void Backups::server_stepped(World& world, const ServerProcess& server,
                              const std::vector<server::Effect>& /*effects*/) {
-    if (!saved_ || restore_index_of(server) <= restore_index_) return;
+    if ((!saved_ && !has_imported_) || restore_index_of(server) <= restore_index_) return;
     restore_index_ = restore_index_of(server);
     ++restore_count_;
     restored_at_ = world.now();
@@ -62,6 +78,29 @@ void Backups::restore(World& world) {
     request.mutable_restore_snapshot()->set_file(saved_->snapshot_file());
     send_to_leader(world, request, [](World& later, const server::ResponsePtr&) {
         later.part<Backups>().restored(later);
+    });
+}
+
+// The snapshot is not kept, because nobody would release the hold of a later restore. A response
+// arrives within a step of its server, so what ends a process waits for an event of its own.
+void Backups::import_held_state(World& world, std::function<void(World&)> then) {
+    const auto restore = [then = std::move(then)](World& later, const server::ResponsePtr& saved) {
+        later.part<Backups>().has_imported_ = true;
+        if (may_replace_servers(later)) later.part<Backups>().replace_servers(later);
+        schema::Request request;
+        request.mutable_restore_snapshot()->set_file(saved->snapshot_file());
+        send_to_leader(later, request, [then](World& last, const server::ResponsePtr&) {
+            last.part<Backups>().restored(last);
+            last.after({}, then);
+        });
+    };
+    send_to_leader(world, *hold_request(true), [restore](World& later, const server::ResponsePtr&) {
+        later.marks.add_decision("cluster.held", false);
+        schema::Request request;
+        request.mutable_query()->mutable_snapshot();
+        send_to_leader(later, request, [restore](World& last, const server::ResponsePtr& saved) {
+            last.after({}, [restore, saved](World& next) { restore(next, saved); });
+        });
     });
 }
 

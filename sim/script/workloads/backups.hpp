@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <set>
 
 #include "engine/base/uuid.hpp"
@@ -24,6 +25,9 @@ public:
     void restore(World& world);
     // All servers lose their disks and start empty at the same addresses.
     void replace_servers(World& world);
+    // Holds the cluster, and restores a snapshot of that state. New servers get it if all present
+    // ones are in good order, and no client relies on their indexes.
+    void import_held_state(World& world, std::function<void(World&)> then);
 
     // A restore undoes acknowledged writes, so clients must not rely on those before this index.
     [[nodiscard]] std::uint64_t restore_index() const { return restore_index_; }
@@ -43,6 +47,7 @@ private:
     void restored(World& world);
 
     server::ResponsePtr saved_;
+    bool has_imported_{};
     std::uint32_t saves_in_progress_{};
     std::uint64_t generation_{};
     std::uint64_t restore_index_{1};

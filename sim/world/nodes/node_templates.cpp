@@ -1,8 +1,6 @@
 #include "sim/world/nodes/node_templates.hpp"
 
 #include <algorithm>
-#include <charconv>
-#include <functional>
 
 #include "engine/base/match.hpp"
 #include "engine/schema/request.pb.h"
@@ -10,6 +8,7 @@
 #include "engine/state/view.hpp"
 #include "sim/scenario/import/template_reads.hpp"
 #include "sim/scenario/task_environment.hpp"
+#include "sim/scenario/watched_text.hpp"
 #include "sim/world/invariants.hpp"
 #include "sim/world/world.hpp"
 
@@ -20,24 +19,6 @@ using TemplateWork = templates::Work::Kind;
 
 constexpr Duration variable_wait = std::chrono::seconds{20};
 constexpr Duration variable_timeout = std::chrono::seconds{10};
-
-// A variable that does not exist reads as 0.
-std::int64_t number_in(const schema::Variable& variable) {
-    const std::string content = variable.sealed().substr(variable.key_id().size());
-    std::int64_t number = 0;
-    std::from_chars(content.data(), content.data() + content.size(), number);
-    return number;
-}
-
-// Returns nullopt for a variable whose value is not known yet.
-using ReadVariable = std::function<std::optional<std::int64_t>(const std::string&)>;
-
-std::optional<std::string> text_from(const ReadVariable& read) {
-    const auto first = read("secret/0");
-    const auto second = first ? read("secret/" + std::to_string(1 + *first % 2)) : std::nullopt;
-    if (!first || !second) return std::nullopt;
-    return std::to_string(*first % 3) + " " + std::to_string(*second % 3);
-}
 
 Result<templates::Fetched> fetched_from(const Answer& answer, bool must_exist) {
     if (!answer.response) return fail(Errc::timed_out, "no server answers");
