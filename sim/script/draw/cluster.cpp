@@ -15,9 +15,9 @@ cluster:
   nodes:
     - {count: <@large>, class: large, cpu: 4, racks: 2, memory_nodes: <1|2>, devices: <2|4>,
        <20%sick_devices: 1, ><15%system_cores: 1, >meta: {fast: 'yes', flags: 'a,b', slots: '10',
-       tool: 1.10.0, beta: 2.0.0-rc.10}, device_mem: 16GiB}
+       tool: 1.10.0, beta: 2.0.0-rc.10}, <@node keys>device_mem: 16GiB}
     - {count: <@small>, class: small, cpu: 2, mem: 4GiB, racks: 2, datacenter: <dc1|dc2>,
-       <@small pool>meta: {flags: 'b,c', slots: '9', tool: 1.9.3, beta: 2.0.0<|-rc.2>}}
+       <@small pool><@node keys>meta: {flags: 'b,c', slots: '9', tool: 1.9.3, beta: 2.0.0<|-rc.2>}}
   knobs:
     election_timeout: <1s|2s|2s|3s>
     tick: 500ms
@@ -33,14 +33,14 @@ cluster:
     <20%plain_elections: true>
     <25%eager_appends: true>
     <25%early_apply: true>
-    <30%schedulers: 2>
+    <@schedulers>
     <@lanes>
     <15%gc_max_allocs: <0..3>>
     <30%request_timeout: 5s>
 world:
   net: {default: {delay: exp(min=0.2ms; mean=<1..40>ms)}<25%, wire: true>}
   <10%clock: {offset: <10..3000>ms, drift_ppm: <10..500>}>
-  <40%disk: {default: {fsync: uniform(1ms..<5..150>ms)}}>
+  <@disk>
   <@plan time>
   <10%step: <1..10>ms>
   tasks:
@@ -84,11 +84,19 @@ void draw_traits(Drawer& draw, DrawnCluster& cluster) {
     if (cluster.servers > 3) add("spare server", 70);
     add("subscriber", 10);
     add("quotas", 25);
+    // Only plans that are computed at the same time can race.
+    if (add("racers", 15) && draw.percent(60)) cluster.traits.insert("shared quota");
     const bool has_acl = add("acl", 45);
     if (has_acl) add("token-holder", 20);
     add("tenant", has_acl ? 100 : 25);
     // Lock holders bring placeholder root keys, with which no variable can be encrypted.
-    if (!add("lock-holder", 15)) add("variable-writer", 25);
+    if (!add("lock-holder", 15) && add("variable-writer", 25)) add("busy variables", 35);
+    if (cluster.traits.contains("restores") || !add("import", 14) || draw.percent(40)) return;
+    // Only a cluster without clients moves to new servers.
+    for (const char* const trait :
+         {"cas-register", "watcher", "operator", "administrator", "subscriber", "token-holder",
+          "tenant", "lock-holder", "variable-writer", "busy variables"})
+        cluster.traits.erase(trait);
 }
 
 std::string server_keys(const DrawnCluster& cluster) {
@@ -115,10 +123,17 @@ DrawnCluster draw_cluster(Drawer draw, const std::vector<std::string>& releases,
     draw.define("large", std::to_string(large));
     draw.define("small", std::to_string(cluster.nodes - large));
     draw.define("small pool", cluster.traits.contains("current") ? "<8%pool: edge, >" : "");
+    draw.define("node keys",
+                cluster.release.empty() ? "" : "<80%release: " + cluster.release + ", >");
     draw.define("server keys", server_keys(cluster));
-    const bool is_crowded = cluster.traits.contains("crowded");
-    draw.define("lanes", is_crowded ? "nodes_per_lane: 1" : "<25%nodes_per_lane: 1>");
-    const bool plans_slowly = is_crowded || draw.percent(15);
+    const bool has_racers = cluster.traits.contains("racers");
+    const bool competes = has_racers || cluster.traits.contains("crowded");
+    draw.define("schedulers", has_racers ? "schedulers: <2|3>" : "<30%schedulers: 2>");
+    draw.define("lanes", competes ? "nodes_per_lane: 1" : "<25%nodes_per_lane: 1>");
+    // A slow disk keeps entries in flight while the next write is drafted.
+    draw.define("disk",
+                "<40%disk: {default: {fsync: uniform(1ms..<<5..150>|<5..150>|<150..400>>ms)}}>");
+    const bool plans_slowly = competes || draw.percent(15);
     if (plans_slowly) cluster.traits.insert("slow plans");
     draw.define("plan time", plans_slowly ? "scheduler: {plan: uniform(1ms..2s)}"
                                           : "<45%scheduler: {plan: uniform(1ms..<100..2000>ms)}>");

@@ -61,7 +61,7 @@ std::string draw_scenario(const Scenario& swarm, std::uint64_t seed) {
         storage.percent(cluster.traits.contains("restores") ? 50 : 30))
         cluster.traits.insert(storage.text("<volume|csi|csi>-operator"));
     // A scenario opens with one handover, so the trio joins only those that have no other.
-    if (meets(cluster.traits, "current,!singleton,!csi-operator") &&
+    if (meets(cluster.traits, "current,!singleton,!csi-operator,!import") &&
         drawer("trio").percent(cluster.traits.contains("slow plans") ? 80 : 15))
         cluster.traits.insert("trio");
     if (cluster.traits.contains("quotas") && drawer("rivals").percent(60))
@@ -82,6 +82,13 @@ std::string draw_scenario(const Scenario& swarm, std::uint64_t seed) {
     if (has_singleton) text += draw_singleton(drawer("singleton job"));
     if (cluster.traits.contains("trio")) text += draw_trio(drawer("trio job"));
     if (cluster.traits.contains("rivals")) text += draw_quota_rivals(drawer("rival jobs"));
+    if (cluster.traits.contains("racers")) text += draw_racers(drawer("racing jobs"));
+    if (drawer("queue").percent(cluster.traits.contains("crowded") ? 30 : 6))
+        text += draw_queue(drawer("queued jobs"));
+    if (cluster.traits.contains("busy variables"))
+        text +=
+            drawer("busy variables")
+                .text("  - client: {kind: variable-writer, keys: <1|3>, rate: 1/<900..2000>ms}\n");
     for (const auto& [kind, keys] : client_patterns) {
         if (cluster.traits.contains(kind))
             text +=

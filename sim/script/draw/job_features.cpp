@@ -61,14 +61,20 @@ constexpr JobFeature feature_table[]{
     {"update", 100, "!finite,!canary", Scope::group, "update {;<@update>;}"},
     {"rolling", 25, "service,current", Scope::task,
      "template {;data = 'settings';destination = 'local/settings';rolling = true;}"},
+    {"slow reschedule", 10, "counted", Scope::group,
+     "reschedule {;<attempts = 0;unlimited = true|attempts = <2|3>;interval = '1h';unlimited = "
+     "false>;delay = '<60..150>s';max_delay = '4m';"
+     "delay_function = '<constant|exponential|fibonacci>';}"},
+    {"restart", 80, "slow reschedule", Scope::group, "restart {;attempts = 0;mode = 'fail';}"},
     {"restart", 50, "rolling", Scope::group, "restart {;attempts = 0;mode = 'fail';}"},
     {"restart", 100, "", Scope::group,
      "restart {;<@attempts>;delay = '<1..4>s';interval = '<20s|1m>';"
      "<20%render_templates = true>;}"},
-    {"reschedule", 8, "counted", Scope::group, "reschedule {;attempts = 0;unlimited = false;}"},
-    {"reschedule", 30, "counted", Scope::group,
+    {"reschedule", 8, "counted,!slow reschedule", Scope::group,
+     "reschedule {;attempts = 0;unlimited = false;}"},
+    {"reschedule", 30, "counted,!slow reschedule", Scope::group,
      "reschedule {;attempts = <1|2|3>;interval = '<1h|2m>';unlimited = false;<@backoff>;}"},
-    {"reschedule", 100, "counted", Scope::group,
+    {"reschedule", 100, "counted,!slow reschedule", Scope::group,
      "reschedule {;attempts = 0;unlimited = true;<@backoff>;}"},
     {"migrate", 100, "service", Scope::group,
      "migrate {;max_parallel = <1|2>;min_healthy_time = '<1..5>s';healthy_deadline = '30s';"
@@ -129,12 +135,13 @@ constexpr JobFeature feature_table[]{
      "service {;name = 'api';port = 'http';tags = ['v1'];canary_tags = ['v2'];"
      "meta {;tier = 'live';};<50%canary_meta {;tier = 'canary';}>;<50%<@check>>;};consul {;}"},
     {"ready", 60, "catalog", Scope::load, "ready_after: <2..5>s"},
-    {"prestart", 18, "", Scope::group, "task 'init' {;<@helper>;lifecycle {;hook = 'prestart';};}"},
+    {"prestart", 50, "import", Scope::group, "<@prestart>"},
+    {"prestart", 18, "", Scope::group, "<@prestart>"},
     {"sidecar", 20, "", Scope::group,
      "task 'proxy' {;<@helper>;lifecycle {;hook = '<prestart|poststart>';sidecar = true;};"
      "}"},
-    {"poststart", 14, "", Scope::group,
-     "task 'announce' {;<@helper>;lifecycle {;hook = 'poststart';};}"},
+    {"poststart", 30, "import", Scope::group, "<@poststart>"},
+    {"poststart", 14, "", Scope::group, "<@poststart>"},
     {"poststop", 14, "", Scope::group,
      "task 'cleanup' {;<@helper>;lifecycle {;hook = 'poststop';};}"},
     {"second task", 20, "", Scope::group, "task 'worker' {;<@helper>;}"},
@@ -163,6 +170,11 @@ constexpr JobFeature feature_table[]{
     {"role", 100, "vault", Scope::load,
      "vault: {token_ttl: <20..60>s<60%, token_max_ttl: <60..90>s>, lease_ttl: <15..40>s}"},
     {"template", 60, "vault", Scope::task, "<@template>"},
+    // The data change faster than they settle, so `max` decides.
+    {"template", 80, "busy variables,!vault", Scope::task,
+     "template {;data = 'config';destination = 'local/config';splay = '1s';"
+     "wait {;<min = '2s'|min = '4s';max = '<4..6>s'|min = '8s';max = '9s'>;};"
+     "change_mode = <'noop'|'signal';change_signal = 'SIGHUP'>;}"},
     {"template", 25, "variable-writer,!vault", Scope::task,
      "template {;data = 'config';destination = 'local/config';<once = true|change_mode = 'script';"
      "change_script {;command = 'fail';fail_on_error = <true|false>;}>;}"},
@@ -180,6 +192,7 @@ constexpr JobFeature feature_table[]{
      "value = '<16 GiB|17 GB|16.5 GiB|8000 MiB>';}>;}"},
     {"task port", 20, "!port,!consul", Scope::resources,
      "network {;port 'old' {;<30%static = 8080>;};}"},
+    {"run time", 60, "run limit", Scope::load, "run_for: <40..90>s"},
     {"run time", 100, "finite", Scope::load, "run_for: <1..40>s"},
     {"failing", 10, "finite", Scope::load, "exit_code: 1"},
 };
@@ -245,6 +258,8 @@ void define_job_blocks(Drawer& draw) {
                 "<50%tags = ['live'];canary_tags = ['canary']>;<15%address = 'web.example.com'>;"
                 "<20%weights {;passing = 5;warning = 2;}>;<85%<@own check>>;}");
     draw.define("helper", "driver = 'exec';resources {;cpu = 50;memory = 32;}");
+    draw.define("prestart", "task 'init' {;<@helper>;lifecycle {;hook = 'prestart';};}");
+    draw.define("poststart", "task 'announce' {;<@helper>;lifecycle {;hook = 'poststart';};}");
     draw.define(
         "template",
         "template {;data = 'config';destination = 'local/config';splay = '<0..5>s';"

@@ -104,6 +104,45 @@ std::string draw_quota_rivals(Drawer draw) {
     return yaml + fixed_job(draw, minor);
 }
 
+std::string draw_racers(Drawer draw) {
+    constexpr std::string_view job =
+        "job '<@id>' {;namespace = '<@id>';<25%all_at_once = true>;group 'main' {;count = <1|1|2>;"
+        "<@port>;restart {;attempts = 0;mode = 'fail';};"
+        "reschedule {;attempts = 0;unlimited = true;<@backoff>;};update {;<@update>;};"
+        "task 'app' {;driver = 'exec';resources {;memory = 100;<@units>;};};};}";
+    define_job_blocks(draw);
+    const std::string prize = draw.text("<port|port|device|device|cores>");
+    draw.define("port", prize == "port" ? "network {;port 'http' {;static = 7070;};}" : "");
+    draw.define("units", prize == "cores"    ? "cores = 1"
+                         : prize == "device" ? "cpu = 50;device 'gpu' {;count = <1|2>;}"
+                                             : "cpu = 50");
+    std::string yaml;
+    for (const char* const id : {"left", "right"}) {
+        draw.define("id", id);
+        yaml += fixed_job(draw, job);
+    }
+    return yaml;
+}
+
+// Capacity that a job cannot use for lack of a port must go on to the jobs behind it.
+std::string draw_queue(Drawer draw) {
+    constexpr std::string_view job =
+        "job '<@id>' {;type = 'batch';priority = <30|50|50|70>;group 'main' {;count = <1|1|2>;"
+        "<40%network {;port 'http' {;static = 6060;};}>;"
+        "<25%constraint {;attribute = '${node.<class}';value = 'large|unique.name}';value = "
+        "'node-1>';}>;task 'app' {;driver = 'exec';resources {;cpu = <900|1500|1900>;memory = 64;};"
+        "};};}";
+    std::string yaml;
+    for (const char* const id : {"early", "late"}) {
+        draw.define("id", id);
+        const std::string keys = draw.text(
+            "at: <6..14>s;copies: <3..6>;<60%apart: <20..1000>ms>;run_for: <2..15>s;may_wait: "
+            "true;hcl: |");
+        yaml += "  - job:\n" + indented(keys, 6) + indented(draw.text(job), 8);
+    }
+    return yaml;
+}
+
 std::string draw_trio(Drawer draw) {
     constexpr std::string_view job =
         "job 'trio' {;group 'main' {;count = 3;"

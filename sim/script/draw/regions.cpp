@@ -29,7 +29,13 @@ constexpr std::string_view region_pattern = R"(
          target: node(<1|2>), optional: true}
       - {when: "deployment.pending(web) && alloc.running(web) != 0", do: stop-allocations,
          target: nodes, optional: true}
+      <@restore>
 )";
+
+// The snapshot lacks some shared objects and job versions, and has others that were deleted since.
+constexpr std::string_view restore_pattern =
+    "- {id: save, at: <20..70>s, do: save-snapshot}\n"
+    "      - {after: save + <8..70>s, do: restore-snapshot}";
 
 constexpr std::string_view shared_job_pattern = R"(
       count: <0|0|2>
@@ -71,7 +77,7 @@ std::string draw_sure_steps(Drawer& draw) {
 }
 
 // A rollback may overtake a request for its job.
-std::string draw_rollout_steps(Drawer& draw, bool has_rollbacks) {
+std::string draw_rollout_steps(Drawer& draw, bool has_rollbacks, bool may_be_calm) {
     draw.define("job", "job: <web|api>, optional: true");
     draw.define("run", "run-job, <@job>, revision: <1..50><10%, broken: true>");
     draw.define("other",
@@ -80,7 +86,7 @@ std::string draw_rollout_steps(Drawer& draw, bool has_rollbacks) {
     draw.define("sure",
                 "<run-job, revision: <1..50>|run-job, revision: <1..50>|run-job, revision: 1|"
                 "stop-job, global: true>, job: <web|api>");
-    const bool begins_calmly = draw.percent(60);
+    const bool begins_calmly = may_be_calm && draw.percent(60);
     std::string steps = "  timeline:\n" + (begins_calmly ? draw_sure_steps(draw) : "");
     for (std::uint64_t at = 8; at < federation_chaos_seconds; at += draw.number(3, 25)) {
         std::string request = "<<@run>|<@run>|<@other>>";
@@ -101,7 +107,11 @@ std::string draw_federation(Drawer draw) {
     draw.define("canary", "<20%, canary: 1, auto_promote: true>");
     std::string text = "phases: [{name: chaos, for: " + std::to_string(federation_chaos_seconds) +
                        "s}, {name: liveness, converge: 15m}]\nregions:\n";
-    for (const std::string& name : names) text += "  - name: " + name + draw.text(region_pattern);
+    const std::string restored = draw.text("<35%<east|east|west>>");
+    for (const std::string& name : names) {
+        draw.define("restore", name == restored ? std::string{restore_pattern} : "");
+        text += "  - name: " + name + draw.text(region_pattern);
+    }
     text += "federation:\n  authority: east\n  jobs:\n";
     for (const std::string id : {"web", "api"}) {
         text += "    - id: " + id + draw.text(shared_job_pattern);
@@ -110,7 +120,8 @@ std::string draw_federation(Drawer draw) {
         std::ranges::reverse(names);
     }
     // A multiregion job needs all of its regions at once, so few rollouts survive random faults.
-    if (draw.percent(60)) return text + draw_rollout_steps(draw, text.contains("auto_revert"));
+    if (draw.percent(restored.empty() ? 70 : 25))
+        return text + draw_rollout_steps(draw, text.contains("auto_revert"), restored.empty());
     return text + "  swarm: true" + std::string{regional_faults};
 }
 

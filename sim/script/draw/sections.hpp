@@ -42,6 +42,10 @@ struct DrawnJob {
 [[nodiscard]] std::string draw_trio(Drawer draw);
 // The jobs "major" and "minor" differ in priority, and have a namespace to themselves.
 [[nodiscard]] std::string draw_quota_rivals(Drawer draw);
+// The jobs "left" and "right" want the same port, devices or cores, and each has its own namespace.
+[[nodiscard]] std::string draw_racers(Drawer draw);
+// Returns items of `load`: more batch work than fits, so that each end must wake a blocked job.
+[[nodiscard]] std::string draw_queue(Drawer draw);
 // Returns all sections of a scenario with regions.
 [[nodiscard]] std::string draw_federation(Drawer draw);
 // Returns all sections of a small scenario in which hooks, templates, checks and stops never end.

@@ -187,6 +187,84 @@ constexpr StepKind combination_table[]{
     {3, "counted", "register-job, job: <@job>, count: 5 + register-job, job: <@other job>"},
     {8, "finite",
      "register-job, job: <@job>, in_place: <true|false> + exit-tasks, target: nodes, code: 0"},
+    // Two plans are computed at once, and want the same units of a node or the same quota.
+    {200, "racers",
+     "stop-job, job: left + stop-job, job: right / register-job, job: left + register-job, job: "
+     "right"},
+    {60, "racers",
+     "<scale-job, job: left, count: <0|2|3> + scale-job, job: right, count: <2|3>|"
+     "exit-tasks, target: nodes, code: 1|drain, target: 'holder(alloc=left[0])', for: <@time>>"},
+    {250, "shared quota",
+     "stop-job, job: left + stop-job, job: right + set-quota, name: both, job: left, memory: 300 + "
+     "set-quota, name: both, job: right, memory: 300 / register-job, job: left, count: 2 + "
+     "register-job, job: right, count: 2 & <stop-job, job: <left|right>|scale-job, job: "
+     "<left|right>, count: <0|1>|exit-tasks, target: nodes, code: 1|set-quota, name: "
+     "<both|both|side>, job: right, memory: <100..600>>"},
+    // Something happens while a replacement waits for minutes.
+    {150, "slow reschedule",
+     "exit-tasks, target: <nodes|<@holder>>, code: 1 <&|~> <kill, target: leader, restart: 2s|"
+     "register-job, job: <@job><60%, in_place: true>|drain, target: nodes, for: <@time>|"
+     "collect-allocations, target: nodes|<@upset>>"},
+    {40, "slow reschedule,!cas-register",
+     "exit-tasks, target: nodes, code: 1 ~ collect-garbage ~ <exit-tasks, code: 1|kill>, target: "
+     "nodes"},
+    // Checks flap, which must restart `min_healthy_time` and the counts of `check_restart`.
+    {70, "catalog",
+     "<50%register-job, job: <@job> + ><@flap> / <@flap> / <@flap><50% / <@flap> / <@flap>>"},
+    {40, "consul", "register-job, job: <@job> + <@flap> / <@flap> / <@flap>"},
+    // A restarted agent must go on counting from the first start.
+    {200, "run limit",
+     "register-job, job: <@job> / <30%exit-tasks, target: nodes, code: 1 / >kill, target: nodes, "
+     "restart: <<10..3000>ms|<3..30>s><40% / kill, target: nodes>"},
+    // A drain is cancelled while its surge starts.
+    {120, "surge",
+     "<30%fail-checks, target: nodes, for: <5..40>s + >drain, target: <@holder>, for: "
+     "<200..6000>ms<30% + kill, target: leader, restart: 2s><30% / drain, target: <@holder>, for: "
+     "9s>"},
+    // A new leader inherits the moves of a rebalance.
+    {50, "service,current,!pinned",
+     "drain, target: <@holder>, for: 10s ~ rebalance, goal: empty <+|+|/> <kill|stop>, target: "
+     "leader, restart: <10..3000>ms"},
+    // The key changes while variables that the old one has sealed are in flight.
+    {60, "busy variables",
+     "stall-disk, target: servers, for: <1..2>s + rotate-key, target: leader, full: <true|false>"},
+    // Requests about a node meet plans that are in the log and not yet applied.
+    {12, "current",
+     "<register-job, job: <@job>|stop-allocations, target: <@holder>> + stall-disk, target: "
+     "servers, for: <500..1800>ms + <drain, target: <@node><50%, deadline: 0s>, for: <@time>|"
+     "make-ineligible, target: nodes, for: <@time>|<move|kill>, target: nodes>"},
+    // An unreachable node's allocation meets its replacement, after something has hit either.
+    {130, "disconnect",
+     "partition, target: <@holder>, for: <55..130>s<70% = <exit-tasks, target: nodes, code: 1|"
+     "exit-tasks, target: <@node>, code: 1|stop-allocations, target: nodes|partition, target: "
+     "<@node>, for: <50..90>s|register-job, job: <@job><50%, in_place: true>|<@upset>>>"},
+    {30, "disconnect", "register-job, job: <@job> + partition, target: <@node>, for: <55..200>s"},
+    // A canary fails, moves or loses its place around its promotion.
+    {60, "canary",
+     "register-job, job: <@job> / <exit-tasks, target: <@node>, code: 1|drain, target: <@node>, "
+     "deadline: 0s, for: 9s|stop-allocations, target: <@node>|<@upset>> <+|/> promote, job: "
+     "<@job>"},
+    // A failure crosses a move or a change of the count.
+    {30, "service,current",
+     "<drain, target: <@holder>, for: <@time>|scale-job, job: <@job>, count: 4 ~ scale-job, job: "
+     "<@job>, count: <1|2>> <+|/> exit-tasks, target: <nodes|<@node>>, code: 1"},
+    {50, "finite,slow plans",
+     "<register-job, job: <@job>|drain, target: nodes, deadline: 0s, for: 9s> + exit-tasks, "
+     "target: nodes, code: 0"},
+    {15, "slow plans,!cas-register",
+     "register-job, job: <@job> + stop-job, job: <@job>, purge: true + collect-garbage / "
+     "register-job, job: <@job>"},
+    {50, "periodic,!cas-register",
+     "jump-clock, target: <servers|leader>, by: <|-><2..30>m, for: <10..70>s<40% / kill, target: "
+     "leader, restart: 2s>"},
+    {5, "",
+     "exit-tasks, target: nodes, code: 1 + <restart-tasks|kill|pause-tasks, for: 3s>, target: "
+     "nodes"},
+    {120, "import",
+     "<|register-job, job: <@job> <+|/> |exit-tasks, target: nodes, code: 1 + |drain, target: "
+     "<@holder>, for: 60s / >import-cluster, for: <5..40>s <&|~> <kill, target: "
+     "nodes|change-templates, "
+     "job: <@job>|<@upset>>"},
 };
 
 constexpr StepKind handover_table[]{
@@ -202,6 +280,7 @@ constexpr StepKind handover_table[]{
      "target: servers, by: 10m, for: 60s"},
     {1, "singleton,current",
      "partition, target: <@single>, for: 240s + suspend, target: <@single>, for: <120..170>s"},
+    {6, "import", "import-cluster, for: <5..40>s"},
     {2, "csi-operator",
      "<partition, target: <@writer>, for|kill, target: <@writer>, restart>: <90..150>s"},
     {6, "restores,singleton,!cas-register",

@@ -1,5 +1,9 @@
-// The faults and requests from which timelines are drawn. The steps of a pattern are separated by
-// " & ", by " + " if the next follows within a second, or by " ~ " if it follows after 12 to 30 s.
+// The faults and requests from which timelines are drawn. The sign between two steps of a pattern
+// says when the second one follows:
+//
+//   " & "  after the round's usual gap      " ~ "  after 12 to 30 s
+//   " + "  within a second                  " = "  after 40 to 50 s, when a silent node is down
+//   " / "  after 2 to 8 s
 #pragma once
 
 #include <span>

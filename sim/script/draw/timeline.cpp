@@ -12,6 +12,9 @@ namespace drover::sim {
 namespace {
 
 constexpr std::uint64_t last_registration_ms = 20'000;
+// No pattern begins later in a round. A run costs about as much as it lasts.
+constexpr std::uint64_t round_length_max_ms = 150'000;
+constexpr std::uint8_t common_weight_max = 6;
 
 // Returns each kind that fits `traits` as often as its weight says.
 std::vector<const StepKind*> weighted_kinds(std::span<const StepKind> kinds, const Traits& traits) {
@@ -57,9 +60,14 @@ public:
     void add_steps(std::span<const StepKind> kinds) {
         const auto weighted = weighted_kinds(kinds, focus_.traits);
         std::vector<const StepKind*> chosen;
+        // The heavy kinds of a job's features must not crowd out the faults that any cluster has.
+        auto common = weighted;
+        std::erase_if(common,
+                      [](const StepKind* kind) { return kind->weight > common_weight_max; });
         for (auto left = draw_.number(2, 7); left > 0; --left)
-            chosen.push_back(draw_.one_of(weighted));
-        for (auto left = draw_.number(4, 12); left > 0; --left) {
+            chosen.push_back(draw_.one_of(draw_.percent(25) ? common : weighted));
+        const std::uint64_t last_ms = now_ms_ + round_length_max_ms;
+        for (auto left = draw_.number(4, 12); left > 0 && now_ms_ < last_ms; --left) {
             const StepKind& kind = *draw_.one_of(chosen);
             const DrawnJob& other = draw_.one_of(jobs_);
             const DrawnJob& job =
@@ -79,10 +87,13 @@ public:
         draw_.define(
             "new", is_release ? "release: HEAD" : "level: " + std::to_string(state::newest_level));
         const std::uint64_t end_ms = std::exchange(now_ms_, now_ms_ / 2);
+        if (is_release && draw_.percent(30))
+            add("upgrade, target: <@node>, <@new><50% & downgrade, target: nodes, <@old>>");
         if (draw_.percent(40))
             add("upgrade, target: <@server>, <@new> & downgrade, target: servers, <@old>");
         for (std::uint64_t server = 1; server <= cluster_.servers; ++server)
             add("upgrade, target: server(" + std::to_string(server) + "), <@new>");
+        if (is_release) add("upgrade, target: <nodes|nodes|<@node>>, <@new>");
         if (draw_.percent(80)) add("finalize, target: leader, every: 10s");
         now_ms_ = std::max(now_ms_, end_ms) + 20'000;
     }
@@ -114,6 +125,8 @@ private:
 
     std::uint64_t gap_ms(char link) {
         if (link == '+') return draw_.number(16, 1000);
+        if (link == '/') return draw_.number(2'000, 8'000);
+        if (link == '=') return draw_.number(40'000, 50'000);
         if (link == '~') return draw_.number(12'000, 30'000);
         return draw_.number(draw_.percent(25) ? 1 : gap_max_ms_ / 8, gap_max_ms_);
     }
@@ -122,7 +135,8 @@ private:
         char link = '&';
         for (std::string rest = draw_.text(pattern); !rest.empty();) {
             const std::string step =
-                rest.substr(0, std::min({rest.find(" & "), rest.find(" + "), rest.find(" ~ ")}));
+                rest.substr(0, std::min({rest.find(" & "), rest.find(" + "), rest.find(" / "),
+                                         rest.find(" = "), rest.find(" ~ ")}));
             now_ms_ += gap_ms(link);
             steps_ += "  - {round: " + std::to_string(round_) + ", at: " + std::to_string(now_ms_) +
                       "ms, do: " + step + ", optional: true}\n";
@@ -161,6 +175,7 @@ std::string draw_timeline(Drawer draw, VerbTable verbs, const DrawnCluster& clus
     draw.define("holder", "'holder(alloc=<@job>[0])'");
     draw.define("writer", "'holder(alloc=writer[0])'");
     draw.define("single", "'holder(alloc=single[0])'");
+    draw.define("flap", "fail-checks, target: nodes, for: <1500..5000>ms");
     draw.define("short", "<100..8000>ms");
     draw.define("medium", "<2..50>s");
     draw.define("long", "<16..240>s");
