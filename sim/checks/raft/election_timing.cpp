@@ -60,7 +60,9 @@ void ElectionTiming::step_begins(World& world, const ServerProcess& server,
         const auto* const message = std::get_if<raft::Message>(&received->message);
         if (message == nullptr) continue;
         note_message(member, *message);
-        if (inputs.size() == 1 && asks_for_vote(*message)) member.only_candidate = message->from;
+        // A late request for the present term cannot depose its leader.
+        if (inputs.size() == 1 && asks_for_vote(*message) && message->term > member.term)
+            member.only_candidate = message->from;
     }
 }
 
@@ -154,7 +156,8 @@ void ElectionTiming::remember_step(Member& member, const raft::Raft& after,
     // A server does not stand before it has applied a change of the members, or a snapshot.
     const bool may_stand = is_follower && after.conf().votes(after.id()) && after.next_deadline() &&
                            !after.log().snapshot_pending() && !after.log().unapplied_conf_change();
-    if (!member.quiet_since || has_changed || is_led || member.is_asked_to_vote)
+    if (!member.quiet_since || has_changed || is_led || member.is_asked_to_vote ||
+        member.is_released)
         member.quiet_since = member.now;
     if (!may_stand) member.quiet_since.reset();
     if (!after.leads()) return;
