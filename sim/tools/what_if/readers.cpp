@@ -126,11 +126,14 @@ private:
 
     void judge_task(ReadingTask reader) {
         const Instances::History& history = record_.instances.of(reader.job);
-        for (const char* const key : {upstreams_key, old_dependencies_key}) {
-            for (const std::string& name : services_listed_in(reader.task, key)) {
-                if (name != "*") judge_read(reader, {"", name});
-                if (name == "*" || (key == old_dependencies_key && fate_of({"", name}).has_changed))
-                    judge_unknown_reads(reader);
+        for (const std::string_view key : {upstreams_key, old_dependencies_key}) {
+            for (const std::string& name : services_listed_in(reader.task, key.data())) {
+                name == "*" ? judge_unknown_reads(reader) : judge_read(reader, {"", name});
+                if (key == old_dependencies_key && name != "*" && fate_of({"", name}).has_changed)
+                    add_once(outcome_.doubts, "The job " + job_label(reader.job) +
+                                                  " reads the service " + name +
+                                                  ", and a state file of release 0.5.0 does not "
+                                                  "show its templates; import a snapshot again.");
             }
         }
         for (const schema::Template& block : reader.task.templates()) {
@@ -240,8 +243,7 @@ private:
         };
         if (index(record_.before) == index(record_.after)) return;
         const bool may_restart_all =
-            reader.block == nullptr ? !services_listed_in(reader.task, old_dependencies_key).empty()
-                                    : restarts_all_at_once(*reader.block, reader.group);
+            reader.block != nullptr && restarts_all_at_once(*reader.block, reader.group);
         const Duration time = restart_time_of(reader.group, reader.task);
         if (may_restart_all && time > record_.what_if.max_outage)
             return add_once(outcome_.doubts,

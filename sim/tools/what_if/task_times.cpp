@@ -80,6 +80,13 @@ void keep_longest(std::optional<Duration>& longest, Duration time) {
     longest = std::max(longest.value_or(time), time);
 }
 
+bool has_any_check(const schema::TaskGroup& group) {
+    const auto has_checks = [](const auto& owner) {
+        return std::ranges::any_of(owner.services(), &schema::Service::checks_size);
+    };
+    return has_checks(group) || std::ranges::any_of(group.tasks(), has_checks);
+}
+
 Duration time_in_variable(const schema::Task& copy, std::string_view name) {
     return Duration{parse_number<std::int64_t>(variable_of(copy, name)).value_or(0)};
 }
@@ -147,17 +154,27 @@ void TaskTimes::add(const state::AllocationRow& row, WallTime now) {
              (is_poststop && state::remaining_poststop_task(row) == task.task())))
             keep_longest(times.unfinished, time_between(began_at, now.value()));
     }
-    // An update in place is judged again, long after the start, and so is a restarted task.
+    if (last_start != 0 && has_any_check(group)) add_ready_time(row, last_start);
+}
+
+void TaskTimes::add_ready_time(const state::AllocationRow& row, std::int64_t started_at) {
+    const schema::TaskGroup& group = *state::indexed_group(row.job, row.body.task_group());
+    // Checks that have passed only much later have failed in between.
+    const schema::CheckResults checks = row.body.check_results();
+    const Duration passing = time_between(started_at, checks.since());
+    if (checks.pass() && checks.since() >= started_at &&
+        passing <= Duration{std::max(group.update().healthy_deadline(),
+                                     group.migrate().healthy_deadline())})
+        keep_longest(passing_, passing);
+    // An update in place is judged again, long after the start.
     const auto health = row.body.deployment_status();
-    if (!health.healthy() || row.job->job_modify_index() > row.body.create_index()) return;
+    if (!health.healthy() || health.timestamp() < started_at ||
+        row.job->job_modify_index() > row.body.create_index())
+        return;
     const Duration proof{row.body.deployment_id().empty() ? group.migrate().min_healthy_time()
                                                           : group.update().min_healthy_time()};
-    // A deployment also waits for the poststart tasks, but the allocation serves without them.
-    const auto has_checks = [](const auto& owner) {
-        return std::ranges::any_of(owner.services(), &schema::Service::checks_size);
-    };
-    if (has_checks(group) || std::ranges::any_of(group.tasks(), has_checks))
-        ready_ = std::max(ready_, time_between(last_start, health.timestamp()) - proof);
+    keep_longest(ready_,
+                 std::max(time_between(started_at, health.timestamp()) - proof, Duration{}));
 }
 
 std::optional<Duration> TaskTimes::overrun_of(const schema::Task& task) const {
@@ -184,7 +201,8 @@ void TaskTimes::apply(const schema::Task& original, bool is_batch, schema::Task&
     // A task that was never seen to stop may need its whole kill_timeout.
     set_variable(copy, "SIM_STOP_NS",
                  stated.stop.value_or(times.stop.value_or(task_time_max)).count());
-    set_variable(copy, "SIM_READY_AFTER_NS", ready_.count());
+    if (const auto ready = ready_ ? ready_ : passing_)
+        set_variable(copy, "SIM_READY_AFTER_NS", ready->count());
     if (original.has_lifecycle() ? !is_hook(original) : !is_batch) return;
     std::ranges::sort(times.runs);
     std::optional<Duration> run = stated.run;
@@ -213,6 +231,10 @@ bool has_known_length(const schema::Task& copy) {
 
 bool has_known_stop(const schema::Task& copy) {
     return time_in_variable(copy, "SIM_STOP_NS") != task_time_max;
+}
+
+bool lacks_ready_time(const schema::TaskGroup& copy) {
+    return has_any_check(copy) && variable_of(copy.tasks(0), "SIM_READY_AFTER_NS").empty();
 }
 
 Duration restart_time_of(const schema::TaskGroup& group, const schema::Task& copy) {

@@ -33,9 +33,11 @@ private:
         std::optional<Duration> unfinished;  // the age of the oldest hook that has not ended
     };
     static void add_events(const schema::TaskState& task, std::int64_t free_at, Observed& times);
+    void add_ready_time(const state::AllocationRow& row, std::int64_t started_at);
 
     std::map<std::string, Observed> tasks_;
-    Duration ready_{};  // from the start until the checks pass
+    // From the start until the checks pass, by verdicts on health and by the checks' last change.
+    std::optional<Duration> ready_, passing_;
 };
 
 // Whether the task runs to its end before or after the main tasks.
@@ -44,6 +46,8 @@ private:
 // These read a simulated copy.
 [[nodiscard]] bool has_known_length(const schema::Task& copy);
 [[nodiscard]] bool has_known_stop(const schema::Task& copy);
+// Whether the group has checks, and nothing shows how long they take to pass.
+[[nodiscard]] bool lacks_ready_time(const schema::TaskGroup& copy);
 // Returns for how long a restart keeps the task from serving.
 [[nodiscard]] Duration restart_time_of(const schema::TaskGroup& group, const schema::Task& copy);
 

@@ -1,5 +1,6 @@
 #include "sim/tools/what_if/verdict.hpp"
 
+#include "engine/client/client.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/schema/server.pb.h"
@@ -108,7 +109,7 @@ private:
                     longest = std::max(longest, Duration{task.kill_timeout()});
             }
         }
-        return longest;
+        return std::min(longest, client::Config{}.kill_timeout_max);
     }
 
     void judge_outage(const JobOutcome& job) {
@@ -119,7 +120,9 @@ private:
         if (job.outage == Duration{}) return;
         const std::string text = subject + " is down for " + whole_seconds(job.outage);
         const std::string limit = "--max-outage " + whole_seconds(what_if_.max_outage) + ".";
-        const Duration guess = guessed_stop_time(job.job);
+        Duration guess = guessed_stop_time(job.job);
+        // A replacement has not waited for a stop that is longer than the whole outage.
+        if (guess > job.outage && outcome_.has_settled) guess = {};
         if (job.outage - guess > what_if_.max_outage)
             return fail(text + ", which exceeds " + limit);
         if (job.outage > what_if_.max_outage)
@@ -233,7 +236,9 @@ private:
         if (is_broken) return;
         if (record_.instances.of(key).has_new &&
             what_if_.jobs.at(key).failure_mode == FailureMode::none)
-            assumed_["The new instances of these jobs start, and pass their checks"].insert(key);
+            assumed_
+                ["The new instances of these jobs start and pass their checks as the old ones do"]
+                    .insert(key);
         for (const auto& one : record_.after.deployments_of(key)) {
             if (one->create_index() <= record_.before.applied_index()) continue;
             if (one->status() == "failed")
@@ -253,8 +258,12 @@ private:
     void note_unknown_times(const schema::Job& job, const JobFacts& facts) {
         const state::JobKey key = state::key_of(job);
         const Instances::History& history = record_.instances.of(key);
-        if (history.has_new && !facts.has_started)
-            assumed_["These jobs have never started, so their downloads take no time"].insert(key);
+        const bool starts = history.has_new || history.has_restarted;
+        if (starts && !facts.has_started)
+            assumed_["These jobs were never seen to start, and their starts take no time"].insert(
+                key);
+        if (starts && std::ranges::any_of(job.task_groups(), lacks_ready_time))
+            assumed_["The checks of these jobs were never timed, and pass at once"].insert(key);
         if (!job.type().ends_with("batch")) return;
         const auto has_unknown_length = [](const schema::TaskGroup& group) {
             return std::ranges::any_of(group.tasks(), [](const schema::Task& task) {

@@ -5,6 +5,7 @@
 
 #include "engine/base/ensure.hpp"
 #include "engine/base/match.hpp"
+#include "engine/base/numbers.hpp"
 #include "engine/consul_vault/fingerprint.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/node.pb.h"
@@ -13,6 +14,7 @@
 #include "engine/schema/task.pb.h"
 #include "engine/state/features.hpp"
 #include "engine/state/types.hpp"
+#include "sim/scenario/task_environment.hpp"
 #include "sim/world/external/simulated_storage.hpp"
 #include "sim/world/invariants.hpp"
 #include "sim/world/releases/releases.hpp"
@@ -62,6 +64,27 @@ std::string NodeProcess::rack() const {
     return {};
 }
 
+namespace {
+
+// A snapshot lacks the nodes' max_kill_timeout, but a stop that is known to be longer shows it.
+Duration longest_imported_stop(const Scenario& scenario, Duration least) {
+    constexpr Duration unknown_stop_time = std::chrono::hours{168};  // see TaskTimes::apply()
+    for (const JobLoad& load : scenario.jobs) {
+        if (!load.is_imported) continue;
+        for (const schema::TaskGroup& group : load.spec->task_groups()) {
+            for (const schema::Task& task : group.tasks()) {
+                if (Duration{task.kill_timeout()} <= least) continue;
+                const Duration stop{
+                    parse_number<std::int64_t>(variable_of(task, "SIM_STOP_NS")).value_or(0)};
+                if (stop < unknown_stop_time) least = std::max(least, stop);
+            }
+        }
+    }
+    return least;
+}
+
+}  // namespace
+
 Result<NodeProcess::Engine> NodeProcess::make_engine(World& world) {
     client::Config config;
     config.node = node_;
@@ -70,6 +93,7 @@ Result<NodeProcess::Engine> NodeProcess::make_engine(World& world) {
     config.csi_dir = is_current() ? "/var/lib/drover/csi" : "";
     plugin = {};  // each agent starts its own
     config.runs_checks = true;
+    config.kill_timeout_max = longest_imported_stop(world.scenario, config.kill_timeout_max);
     config.crashes = crashes_;
     config.disk_percent_max = gc_disk_percent;
     config.ended_max = world.scenario.cluster.knobs.gc_max_allocs.value_or(config.ended_max);

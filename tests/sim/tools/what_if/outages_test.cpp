@@ -40,6 +40,8 @@ const std::string on_first_node =
 const std::string off_first_node =
     "constraint {\nattribute = \"$${node.unique.name}\"\noperator = \"!=\"\nvalue = "
     "\"node-1\"\n}\n";
+const std::string with_check =
+    "provider = \"nomad\"\ncheck {\ntype = \"tcp\"\ninterval = \"5s\"\ntimeout = \"1s\"\n}";
 const std::string slow_start = "env { SIM_START_NS = \"70000000000\" }\n";
 // A scenario gives this to its jobs, so a file without it would replace their tasks.
 const std::string same_revision = "env { REVISION = 1 }\n";
@@ -232,11 +234,35 @@ TEST(WhatIfDelays, a_rolling_restart_by_a_template_includes_the_shutdown_delay) 
     expect_outage(predict(snapshot, drain_first), "api", 65s, 155s);
 }
 
+TEST(WhatIfDelays, the_time_until_checks_pass_is_known_after_an_update_in_place) {
+    const std::string web = hcl_job("web", on_first_node + hcl_service("web", with_check));
+    const std::string snapshot =
+        snapshot_with(load_entry(web, "at: 2s, ready_after: 80s") +
+                          "timeline: [{at: 100s, do: scale-job, job: web, count: 1}]\n",
+                      130s);
+    expect_outage(predict(snapshot, drain_first), "web", 80s, 95s);
+}
+
 TEST(WhatIfDelays, an_outage_that_rests_on_an_unseen_stop_is_unknown) {
     const std::string snapshot =
         snapshot_with(load_entry(hcl_job("web", on_first_node, "kill_timeout = \"3m\"")));
     const Prediction drain = predict(snapshot, {.drained_nodes = {"node-1"}, .max_outage = "10s"});
     expect_answer(drain, Survival::cannot_tell, "None of them was seen to stop");
+}
+
+TEST(WhatIfDelays, a_known_stop_may_exceed_the_default_limit_of_the_nodes) {
+    const std::string job = "job \"web\" {\ngroup \"main\" {\n" + on_first_node + R"(
+task "app" {
+  driver       = "mock_driver"
+  kill_timeout = "3m"
+  config {
+    run_for    = "24h"
+    kill_after = "2m"
+  }
+}
+}
+})";
+    expect_outage(predict(snapshot_with(load_entry(job)), drain_first), "web", 120s, 123s);
 }
 
 TEST(WhatIfPlaces, a_node_on_which_the_job_has_just_failed_is_unknown) {
@@ -291,9 +317,7 @@ Prediction predict_broken(const std::string& update, const std::string& assumed,
 }
 
 TEST(WhatIfBroken, a_rollback_costs_the_first_batch_until_the_deadline) {
-    const std::string checked = hcl_service(
-        "web",
-        "provider = \"nomad\"\ncheck {\ntype = \"tcp\"\ninterval = \"5s\"\ntimeout = \"1s\"\n}");
+    const std::string checked = hcl_service("web", with_check);
     for (const std::string assumed : {"crashes", "unhealthy"}) {
         const Prediction one = predict_broken("auto_revert = true", assumed, checked);
         expect_answer(one, Survival::survives, "reverts to version 0");
