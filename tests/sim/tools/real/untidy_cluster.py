@@ -56,8 +56,9 @@ def draw_seconds(draw: random.Random) -> int:
 
 def draw_readers(draw: random.Random) -> list[Any]:
     """A service, and a job whose template reads it. The reader listens only some time after each start."""
+    reactions: list[dict[str, Any]] = [{}, {}, {"Rolling": True}, {"ChangeMode": "noop"}, {"ChangeMode": "signal", "ChangeSignal": "SIGCONT"}]
     template = {"EmbeddedTmpl": f'{{{{ range nomadService "store" }}}}{{{{ .Address }}}}:{{{{ .Port }}}} {{{{ print "{SECRET}" }}}}{{{{ end }}}}', "DestPath": "local/store",
-                "Splay": draw.choice([0, SECOND])} | draw.choice([{}, {}, {"Rolling": True}, {"ChangeMode": "noop"}, {"ChangeMode": "signal", "ChangeSignal": "SIGCONT"}])
+                "Splay": draw.choice([0, SECOND])} | draw.choice(reactions)
     if draw.random() < 0.3:
         template["Wait"] = {"Min": 3 * SECOND, "Max": 4 * SECOND}
     listen = f"import socket, time\ntime.sleep({draw_seconds(draw)})\ns = socket.create_server(('', $NOMAD_PORT_port))\nwhile True: s.accept()[0].close()"
@@ -74,7 +75,8 @@ def draw_hooked(draw: random.Random) -> Any:
 
 
 def draw_delayed(draw: random.Random) -> Any:
-    delay, is_of_group = {"ShutdownDelay": draw_seconds(draw) * SECOND}, draw.random() < 0.5
+    delay: dict[str, Any] = {"ShutdownDelay": draw_seconds(draw) * SECOND}
+    is_of_group = draw.random() < 0.5
     return job_of("delayed", draw.randint(1, 2), task_of(**({} if is_of_group else delay)), Priority=90,
                   group=service_of("delayed") | {"Update": QUICKLY | {"MaxParallel": draw.randint(1, 2)}} | (delay if is_of_group else {}))
 
