@@ -64,6 +64,9 @@ std::string draw_scenario(const Scenario& swarm, std::uint64_t seed) {
     if (meets(cluster.traits, "current,!singleton,!csi-operator,!import") &&
         drawer("trio").percent(cluster.traits.contains("slow plans") ? 80 : 15))
         cluster.traits.insert("trio");
+    if (meets(cluster.traits, "current,!singleton,!csi-operator,!import,!trio") &&
+        drawer("roamer").percent(35))
+        cluster.traits.insert("roamer");
     if (cluster.traits.contains("quotas") && drawer("rivals").percent(60))
         cluster.traits.insert("rivals");
     const std::vector<DrawnJob> jobs = draw_jobs(drawer("jobs"), cluster);
@@ -81,6 +84,7 @@ std::string draw_scenario(const Scenario& swarm, std::uint64_t seed) {
     if (cluster.traits.contains("csi-operator")) text += draw_csi_jobs(drawer("csi jobs"));
     if (has_singleton) text += draw_singleton(drawer("singleton job"));
     if (cluster.traits.contains("trio")) text += draw_trio(drawer("trio job"));
+    if (cluster.traits.contains("roamer")) text += draw_roamer(drawer("roamer job"));
     if (cluster.traits.contains("rivals")) text += draw_quota_rivals(drawer("rival jobs"));
     if (cluster.traits.contains("racers")) text += draw_racers(drawer("racing jobs"));
     if (drawer("queue").percent(cluster.traits.contains("crowded") ? 30 : 6))

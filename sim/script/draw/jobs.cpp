@@ -143,6 +143,17 @@ std::string draw_queue(Drawer draw) {
     return yaml;
 }
 
+std::string draw_roamer(Drawer draw) {
+    constexpr std::string_view job =
+        "job 'roamer' {;group 'main' {;count = <1|2>;disconnect {;lost_after = '10m';"
+        "<15%replace = false>;reconcile = "
+        "'<best_score|keep_original|keep_replacement|longest_running>';};"
+        "reschedule {;attempts = 0;unlimited = true;<@backoff>;};update {;<@update>;};"
+        "task 'app' {;<@helper>;};};}";
+    define_job_blocks(draw);
+    return fixed_job(draw, job);
+}
+
 std::string draw_trio(Drawer draw) {
     constexpr std::string_view job =
         "job 'trio' {;group 'main' {;count = 3;"

@@ -40,6 +40,8 @@ struct DrawnJob {
 [[nodiscard]] std::string draw_singleton(Drawer draw);
 // The job "trio" has three small instances, of which one may be down at a time.
 [[nodiscard]] std::string draw_trio(Drawer draw);
+// The job "roamer" outlasts a partition, and then meets its replacement.
+[[nodiscard]] std::string draw_roamer(Drawer draw);
 // The jobs "major" and "minor" differ in priority, and have a namespace to themselves.
 [[nodiscard]] std::string draw_quota_rivals(Drawer draw);
 // The jobs "left" and "right" want the same port, devices or cores, and each has its own namespace.

@@ -280,6 +280,9 @@ constexpr StepKind handover_table[]{
      "target: servers, by: 10m, for: 60s"},
     {1, "singleton,current",
      "partition, target: <@single>, for: 240s + suspend, target: <@single>, for: <120..170>s"},
+    {1, "roamer",
+     "partition, target: 'holder(alloc=roamer[0])', for: <55..80>s<50% = <restart-tasks|"
+     "stop-allocations|exit-tasks, code: 1|partition, for: 50s>, target: <@node>>"},
     {6, "import", "import-cluster, for: <5..40>s"},
     {2, "csi-operator",
      "<partition, target: <@writer>, for|kill, target: <@writer>, restart>: <90..150>s"},
