@@ -501,7 +501,7 @@ std::optional<Choice> Ranking::choose(const Wish& wish, Prng& prng) {
         choice = take(heaps_->heap(first.heap)[first.slot].item, prng);
         if (!choice) find_best();
     }
-    if (choice) note_best();
+    if (choice) note_best(choice->node);
     penalise(wish, false);
     return choice;
 }
@@ -545,14 +545,16 @@ schema::AllocMetric Ranking::metrics() {
 }
 
 // One placement changes one node: the others among the best were there before.
-void Ranking::note_best() {
+void Ranking::note_best(std::uint32_t chosen) {
     std::swap(noted_, noted_before_);
     noted_.clear();
-    for (const Open& place : best_) noted_.push_back(noted_at(place));
+    for (const auto& [position, mean] : best_)
+        noted_.push_back(noted_at(heaps_->heap(position.heap)[position.slot].item, mean));
+    if (std::ranges::count(noted_, chosen, &NotedNode::node) == 0)
+        noted_.back() = noted_at(chosen, mean_of(chosen));
 }
 
-NotedNode Ranking::noted_at(const Open& place) {
-    const std::uint32_t number = heaps_->heap(place.position.heap)[place.position.slot].item;
+NotedNode Ranking::noted_at(std::uint32_t number, const Mean& mean) {
     const Seat& seat = seats_[number];
     const Score spread = spreads_.score(seat.bucket);
     for (const NotedNode& known : noted_before_) {
@@ -562,7 +564,7 @@ NotedNode Ranking::noted_at(const Open& place) {
     return {
         number,
         seat.seated,
-        {.norm = place.mean.sum / place.mean.count,
+        {.norm = mean.sum / mean.count,
          .binpack = components.fitness,
          .job_anti_affinity = components.anti_affinity,
          .node_affinity = components.affinity,

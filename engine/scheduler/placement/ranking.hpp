@@ -60,7 +60,8 @@ public:
     void serve(GroupShape shape) { shape_ = std::move(shape); }
     // The best node and the ports there; nothing is placed. None: no node will do.
     [[nodiscard]] std::optional<Choice> choose(const Wish& wish, Prng& prng);
-    // The nodes that were best when it last chose, the best first.
+    // The nodes that were best when it last chose, the best first. A preferred node that was not
+    // among them has the last place.
     [[nodiscard]] const std::vector<NotedNode>& noted() const { return noted_; }
     // The numbers as they stand, without scores.
     [[nodiscard]] schema::AllocMetric metrics();
@@ -185,8 +186,8 @@ private:
     [[nodiscard]] Mean mean_of(std::uint32_t node);
     void find_best();
     void consider(Position position, const Ranked& ranked, Score spread, std::int64_t components);
-    void note_best();
-    [[nodiscard]] NotedNode noted_at(const Open& place);
+    void note_best(std::uint32_t chosen);
+    [[nodiscard]] NotedNode noted_at(std::uint32_t number, const Mean& mean);
     void penalise(const Wish& wish, bool on);
     [[nodiscard]] std::optional<Choice> take(std::uint32_t node, Prng& prng);
 
