@@ -149,7 +149,8 @@ void Checkers::finish(World& world) {
     for (const auto& [key, operations] : world.part<Workload>().histories()) {
         world.judge("linearizable");
         const auto verdict = check_register(operations);
-        if (verdict.exhausted) world.marks.add("history.search.exhausted");
+        if (world.omits("long-histories", verdict.exhausted))
+            world.marks.add("history.search.exhausted");
         if (verdict.linearizable) continue;
         world.fail("linearizable", "register-" + std::to_string(key) + ": " + verdict.anomaly);
     }

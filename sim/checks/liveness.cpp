@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "engine/control/leader/leader.hpp"
-#include "engine/cron/schedule.hpp"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/job.pb.h"
@@ -11,6 +10,7 @@
 #include "engine/schema/task.pb.h"
 #include "engine/state/features.hpp"
 #include "engine/state/view.hpp"
+#include "sim/model/cron.hpp"
 #include "sim/world/world.hpp"
 
 namespace drover::sim {
@@ -91,7 +91,7 @@ std::vector<std::string> neglected(const state::StateView& view, const control::
     const bool launches = state::effective_level(view.feature_level()) >= state::launches_level;
     if (launches && view.table_index(state::Table::jobs) > after) {
         for (const auto& job : view.jobs()) {
-            if (cron::is_launched_by_time(*job)) visit(*job);
+            if (model::launches_by_time(*job)) visit(*job);
         }
     }
     return found;

@@ -22,6 +22,7 @@
 #include "sim/run/sweep.hpp"
 #include "sim/scenario/scalars.hpp"
 #include "sim/scenario/vocabulary.hpp"
+#include "sim/tools/coverage/check_coverage.hpp"
 #include "sim/world/kernel/current_run.hpp"
 #include "sim/world/releases/releases.hpp"
 
@@ -165,6 +166,7 @@ int run_all(const Arguments& arguments) {
             if (report.only) std::cout << report.only->drawn;
             print_marks(report.marks);
         }
+        std::cout << omissions_as_text(report.coverage.checks);
         print_failures(scenario, report);
         if (scenarios->size() > 1) print_line(scenario.name, one);
     }

@@ -4,6 +4,7 @@
 
 #include "sim/cli/shared.hpp"
 #include "sim/scenario/vocabulary.hpp"
+#include "sim/tools/coverage/check_coverage.hpp"
 
 namespace drover::sim {
 namespace {
@@ -38,7 +39,8 @@ schema::JsonValue sweep_json(const Scenario& scenario, const SweepReport& report
                       {"simulated_ns", report.simulated.count()},
                       {"wall_ns", report.wall.count()},
                       {"failures", std::move(failures)},
-                      {"marks", std::move(marks)}};
+                      {"marks", std::move(marks)},
+                      {"not_judged", omissions_as_json(report.coverage.checks)}};
 }
 
 void print_run_json(Class verdict, schema::JsonValue::Array sweeps) {

@@ -18,6 +18,7 @@
 #include "sim/checks/placement/machine_resources.hpp"
 #include "sim/checks/placement/single_instances.hpp"
 #include "sim/checks/raft/election_timing.hpp"
+#include "sim/checks/sampling/sampler.hpp"
 #include "sim/checks/server_invariants.hpp"
 #include "sim/checks/tasks/adopted_tasks.hpp"
 #include "sim/checks/tasks/task_checker.hpp"
@@ -63,12 +64,13 @@ World make_world(const Scenario& scenario, std::uint64_t seed, Trace trace, Back
     parts.add(Rollouts{root});
     parts.add<FaultInjector>(Faults{scenario, root});
     parts.add<Perturbations>(SwarmFaults{scenario, root});
+    parts.add(Sampler{scenario, root});
     parts.add(Checkers{});
     parts.add(ModelReader{});
     parts.add(FailureLog{});
     parts.add(HeartbeatLog{});
     parts.add(PlanChecker{});
-    parts.add(CommittedStates{scenario});
+    parts.add(CommittedStates{});
     parts.add(CommitChecker{});
     parts.add(DueChecker{});
     parts.add(ServerInvariants{});

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "engine/base/strings.hpp"
+#include "sim/checks/placement/summaries.hpp"
 #include "sim/run/assembly.hpp"
 #include "sim/scenario/import/imported_state.hpp"
 #include "sim/script/faults/faults.hpp"
@@ -22,6 +23,29 @@ Duration look_interval_of(const Scenario& scenario) {
     return std::chrono::milliseconds{100 + rows / 20};
 }
 
+// These omissions hold for a whole run.
+void count_omissions(World& world) {
+    const Scenario& scenario = world.scenario;
+    const Checks& checks = scenario.checks;
+    world.omits("raft-off", !checks.raft);
+    world.omits("digest-off", !checks.digest);
+    world.omits("durable-off", !checks.durable);
+    world.omits("names-off", !checks.double_placement);
+    world.omits("capacity-off", !checks.capacity);
+    world.omits("constraints-off", !checks.constraints);
+    world.omits("orphans-off", !checks.orphans);
+    world.omits("unlimited-faults", scenario.swarm.unlimited);
+    world.omits("old-summaries", !has_exact_summaries(scenario));
+    world.omits("old-trackers", !scenario.cluster.release.empty());
+    if (!clients_of(scenario.clients, "tenant").empty())
+        world.omits("tenants-in-regions", scenario.is_region);
+    for (const NodeProcess& node : world.nodes) {
+        std::set<Uuid> adopted;
+        for (const RunningTask& task : node.tasks.running()) adopted.insert(task.key.allocation);
+        world.omit("imported-tasks", {0, adopted.size()});
+    }
+}
+
 }  // namespace
 
 ClusterRun::ClusterRun(const Scenario& scenario, std::uint64_t seed, Trace trace,
@@ -29,7 +53,9 @@ ClusterRun::ClusterRun(const Scenario& scenario, std::uint64_t seed, Trace trace
     : world{make_world(scenario, seed, trace, background, add_parts)},
       facts{world},
       assertions{scenario.checks},
-      look_interval{look_interval_of(scenario)} {}
+      look_interval{look_interval_of(scenario)} {
+    count_omissions(world);
+}
 
 ClusterRun::ClusterRun(const ClusterRun& other)
     : world{other.world},

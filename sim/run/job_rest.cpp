@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "engine/cron/schedule.hpp"
 #include "engine/state/features.hpp"
 #include "engine/state/rules/children.hpp"
 #include "sim/checks/checkers.hpp"
@@ -10,7 +9,9 @@
 #include "sim/checks/decisions/model_reader.hpp"
 #include "sim/checks/late_reports.hpp"
 #include "sim/checks/placement/stored_job.hpp"
+#include "sim/model/cron.hpp"
 #include "sim/model/placement/placer.hpp"
+#include "sim/model/tasks/job_rules.hpp"
 #include "sim/run/job_report.hpp"
 #include "sim/scenario/task_environment.hpp"
 #include "sim/world/world.hpp"
@@ -38,15 +39,6 @@ bool awaits_operator(const schema::Deployment& deployment) {
            std::ranges::any_of(groups, is_manual);
 }
 
-// A real job may wait for anything, so it is judged only once the run has evaluated it.
-bool is_as_imported(const World& world, const state::StateView& view, const schema::Job& job) {
-    if (job.create_index() > world.imported_index()) return false;
-    for (const auto& evaluation : view.evaluations_of(state::key_of(job))) {
-        if (evaluation->create_index() > world.imported_index()) return false;
-    }
-    return true;
-}
-
 // Another allocation's claim "ends after ... the controller has detached it", so not while no node
 // runs a plugin. The plugin's job is judged by itself.
 bool lacks_plugin(const state::StateView& view, const state::AllocationRow& row) {
@@ -59,22 +51,63 @@ bool lacks_plugin(const state::StateView& view, const state::AllocationRow& row)
     return !has_plugin;
 }
 
+// A look that does not find rest counts no excuse, so it only notes them.
+bool grant(JobRest::Excused& excused, const Excuse& excuse, Duration age) {
+    if (age <= excuse.bound) excused.push_back(&excuse);
+    return age <= excuse.bound;
+}
+
+bool blocks_start(const schema::Task& task) { return variable_of(task, blocks_start_key) == "1"; }
+
+// The main tasks start only after a prestart task has ended.
+bool awaits_endless_prestart(const NodeProcess& node, const state::AllocationRow& row) {
+    const auto& tasks = group_named(*row.job, row.body.task_group())->tasks();
+    return std::ranges::any_of(node.tasks.running(), [&](const RunningTask& one) {
+        return one.key.allocation == row.id &&
+               blocks_start(*std::ranges::find(tasks, one.key.task, &schema::Task::name));
+    });
+}
+
+// A task does not run outside its schedule, nor while an operator has paused it.
+bool has_paused_task(const state::AllocationRow& row, WallTime now) {
+    const auto is_outside = [&](const schema::Task& task) {
+        return task_model::is_outside_schedule(task, now).value_or(true);
+    };
+    return std::ranges::any_of(group_named(*row.job, row.body.task_group())->tasks(), is_outside) ||
+           row.body.task_states_contain("force_pause");
+}
+
+// Returns when the allocation last changed, or when its longest restart delay ends.
+WallTime next_run_of(const state::AllocationRow& row) {
+    WallTime next{row.body.modify_time()};
+    for (const schema::TaskState& task : row.body.task_states()) {
+        for (const schema::TaskEvent& event : task.events())
+            next = std::max(next, WallTime{event.time()} + Duration{event.start_delay()});
+    }
+    return next;
+}
+
 std::string unsettled(const World& world, const state::StateView& view,
-                      const state::AllocationRow& row) {
+                      const state::AllocationRow& row, JobRest::Excused& excused) {
     if (row.client_terminal() || (world.imported_index() > 0 && !view.node(row.node_id))) return {};
     const NodeProcess& node = world.node_with_id(row.node_id);
     if (node.lost() || world.part<LateReports>().excuses(world, row.id)) return {};
     if (row.server_terminal()) return "does not stop";
-    // The node's checks judge tasks that stop and start for ever.
+    const bool runs = row.client_status == state::ClientStatus::running;
+    if (runs && node.tasks.runs_any_of(row.id)) return {};
+    const WallTime now = world.wall(world.endpoint_of_node(node.number()));
+    if (has_paused_task(row, now) || awaits_endless_prestart(node, row)) return {};
     const auto& tasks = group_named(*row.job, row.body.task_group())->tasks();
-    if (is_meant_to_fail(*row.job) || std::ranges::any_of(tasks, &schema::Task::has_schedule))
+    const bool comes_and_goes = is_meant_to_fail(*row.job) ||
+                                std::ranges::any_of(tasks, &schema::Task::has_schedule) ||
+                                std::ranges::any_of(tasks, blocks_start);
+    if (comes_and_goes && grant(excused, excuse_named("between-runs"), now - next_run_of(row)))
         return {};
-    const auto blocks = [](const auto& task) { return variable_of(task, blocks_start_key) == "1"; };
-    if (std::ranges::any_of(tasks, blocks) && node.tasks.runs_any_of(row.id)) return {};
-    if (lacks_plugin(view, row)) return {};
-    if (row.client_status != state::ClientStatus::running)
-        return "stays " + std::string{row.body.client_status()};
-    return node.tasks.runs_any_of(row.id) ? "" : "counts as running, but has no running task";
+    if (lacks_plugin(view, row) &&
+        grant(excused, excuse_named("no-csi-plugin"), now - next_run_of(row)))
+        return {};
+    return runs ? "counts as running, but has no running task"
+                : "stays " + std::string{row.body.client_status()};
 }
 
 // "A failed allocation of a system job is replaced ... when the agent on its node restarts."
@@ -90,7 +123,7 @@ void forget_failures_before_restarts(const World& world, model::JobRecords& reco
 }
 
 std::string undone_obligation(const World& world, const model::Fleet& fleet,
-                              model::JobRecords records, bool may_wait) {
+                              model::JobRecords records, bool may_wait, JobRest::Excused& excused) {
     forget_failures_before_restarts(world, records);
     const bool is_blocked = has_blocked_evaluation(records);
     const bool keeps_failing = std::ranges::any_of(
@@ -109,10 +142,16 @@ std::string undone_obligation(const World& world, const model::Fleet& fleet,
         if (!is_blocked) return "lacks capacity, but has no blocked evaluation" + why;
         lacks_capacity = true;
     }
-    if (records.deployment_is("running") && !awaits_operator(*records.deployment) &&
-        !lacks_capacity && !keeps_failing && !(may_wait && is_blocked))
-        return "has a deployment that does not end";
-    return {};
+    if (!records.deployment_is("running") || awaits_operator(*records.deployment) ||
+        lacks_capacity || (may_wait && is_blocked))
+        return {};
+    WallTime deadline{records.deployment->modify_time()};
+    for (const schema::DeploymentState& group : records.deployment->task_groups())
+        deadline = std::max(deadline, WallTime{group.require_progress_by()});
+    const Duration age = world.wall(world.leader()->number()) - deadline;
+    return keeps_failing && grant(excused, excuse_named("failing-rollout"), age)
+               ? ""
+               : "has a deployment that does not end";
 }
 
 }  // namespace
@@ -123,8 +162,8 @@ JobRest::JobRest(const World& world) : began_{world.wall()} {
 }
 
 std::string JobRest::missing_launch(const state::StateView& view, const schema::Job& job) const {
-    if (!cron::is_launched_by_time(job) || view.feature_level() < state::launches_level) return {};
-    const auto due = cron::Schedule::of(job.periodic(), {}).value().next(began_);
+    if (!model::launches_by_time(job) || view.feature_level() < state::launches_level) return {};
+    const auto due = model::launch_after(job.periodic(), began_);
     if (!due || *due - began_ > launch_horizon) return {};
     for (const auto& child : state::children_of(view.tables(), state::key_of(job))) {
         if (child->create_index() > first_index_) return {};
@@ -163,12 +202,13 @@ std::string JobRest::first_unrest(const World& world, const state::StateView& vi
     std::optional<model::Fleet> fleet;
     const auto unrest_of = [&](const JobLoad& load, const state::JobKey& key) -> std::string {
         for (const auto& row : view.allocations_of(key)) {
-            if (auto reason = load.spec ? unsettled(world, view, *row) : ""; !reason.empty())
+            if (auto reason = load.spec ? unsettled(world, view, *row, excused_) : "";
+                !reason.empty())
                 return "has an allocation that " + reason;
         }
         if (!fleet) fleet = world.part<ModelReader>().fleet(view);
-        return undone_obligation(world, *fleet, remembered_records(world, view, key),
-                                 load.may_wait);
+        return undone_obligation(world, *fleet, remembered_records(world, view, key), load.may_wait,
+                                 excused_);
     };
     for (const JobLoad& load : world.scenario.jobs) {
         const state::JobPtr top = view.job(world.key_of(load.id));
@@ -181,7 +221,10 @@ std::string JobRest::first_unrest(const World& world, const state::StateView& vi
         judged_jobs_ += jobs.size();
         jobs.push_back(top);
         for (const state::JobPtr& job : jobs) {
-            if (is_as_imported(world, view, *job)) continue;
+            if (is_as_imported(world, view, state::key_of(*job))) {
+                ++imported_jobs_;
+                continue;
+            }
             const std::string reason = job == top && load.is_parent()
                                            ? missing_launch(view, *job)
                                            : unrest_of(load, state::key_of(*job));
@@ -197,7 +240,8 @@ std::string JobRest::missing(const World& world, const state::StateView& view, b
     if (!in_full && !reason_.empty() && view.applied_index() == reason_index_ &&
         world.now() < reason_expires_)
         return reason_;
-    judged_jobs_ = 0;
+    judged_jobs_ = imported_jobs_ = 0;
+    excused_.clear();
     excused_launches_.clear();
     reason_index_ = view.applied_index();
     reason_expires_ = world.now() + reason_lifetime;
@@ -205,7 +249,9 @@ std::string JobRest::missing(const World& world, const state::StateView& view, b
 }
 
 void JobRest::conclude(World& world) const {
-    world.judge("converge", judged_jobs_);
+    world.judge("converge", judged_jobs_ - imported_jobs_);
+    world.omit("imported-waits", {judged_jobs_ - imported_jobs_, imported_jobs_});
+    for (const Excuse* const excuse : excused_) world.coverage.checks.count(*excuse);
     for (std::size_t i = 0; i < excused_launches_.size(); ++i)
         world.coverage.checks.count(excuse_named("new-launch"));
 }

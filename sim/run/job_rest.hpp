@@ -5,15 +5,19 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <vector>
 
 #include "engine/state/view.hpp"
 
 namespace drover::sim {
 
 class World;
+struct Excuse;
 
 class JobRest {
 public:
+    using Excused = std::vector<const Excuse*>;
+
     // The faults have ended at this moment.
     explicit JobRest(const World& world);
 
@@ -36,7 +40,8 @@ private:
     std::uint64_t first_index_{};
     // When each attempt of each launch was first seen in this phase.
     std::map<std::pair<state::JobKey, std::uint64_t>, Instant> launches_;
-    std::uint64_t judged_jobs_{};
+    std::uint64_t judged_jobs_{}, imported_jobs_{};
+    Excused excused_;
     std::map<state::JobKey, Instant> excused_launches_;
     // The answer depends on little but the state, so a negative one is kept for a while.
     std::string reason_;

@@ -69,7 +69,7 @@ std::optional<WallTime> first_due(const state::StateView& view) {
 
 }  // namespace
 
-IdleCheck::IdleCheck(const World& world) : before_{activity_of(world)} {
+IdleCheck::IdleCheck(const World& world) : before_{activity_of(world)}, began_{world.now()} {
     const ServerProcess* const leader = world.leader();
     if (leader == nullptr) return;
     applied_ = leader->view().applied_index();
@@ -103,11 +103,10 @@ std::string IdleCheck::restarted_task(const World& world, const state::StateView
     return {};
 }
 
-std::string IdleCheck::work_done(const World& world) const {
+std::string IdleCheck::work_done(World& world) const {
     const ServerProcess* const leader = world.leader();
-    if (leader == nullptr || leader->term() != before_.term) return {};
-    if (have_tasks_changed(world)) return restarted_task(world, leader->view());
-    if (due_ && *due_ <= world.wall()) return {};
+    if (leader == nullptr || leader->term() != before_.term)
+        return world.excuses("new-leader", began_) ? "" : "those of an election";
     std::string work;
     for (std::uint64_t i = applied_ + 1; i <= leader->view().applied_index(); ++i) {
         const auto entry = leader->disk().entry(raft::Index{i});
@@ -115,7 +114,13 @@ std::string IdleCheck::work_done(const World& world) const {
         if (is_periodic(kind, world.scenario)) continue;
         work += (work.empty() ? "" : ", ") + kind;
     }
-    return work;
+    if (have_tasks_changed(world)) {
+        std::string restarts = restarted_task(world, leader->view());
+        if (!restarts.empty() || work.empty() || world.excuses("busy-tasks", began_))
+            return restarts;
+    }
+    const bool was_due = !work.empty() && due_ && *due_ <= world.wall();
+    return was_due && world.excuses("delayed-evaluation", began_) ? "" : work;
 }
 
 }  // namespace drover::sim

@@ -21,7 +21,7 @@ public:
 
     // Describes the log entries written without cause since the observation began, or returns an
     // empty string.
-    [[nodiscard]] std::string work_done(const World& world) const;
+    [[nodiscard]] std::string work_done(World& world) const;
     [[nodiscard]] bool have_tasks_changed(const World& world) const;
 
 private:
@@ -37,6 +37,7 @@ private:
     static Activity activity_of(const World& world);
 
     Activity before_;
+    Instant began_;
     std::optional<WallTime> due_;  // when the first delayed evaluation is due
     std::uint64_t applied_{};
 };

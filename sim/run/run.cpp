@@ -243,7 +243,7 @@ private:
             for (const ClusterRun& cluster : clusters_) checks.emplace_back(cluster.world);
             live_until(first().now() + idle_time);
             work.clear();
-            for (auto since = checks.begin(); const ClusterRun& cluster : clusters_) {
+            for (auto since = checks.begin(); ClusterRun& cluster : clusters_) {
                 if (work.empty()) work = since++->work_done(cluster.world);
             }
             if (work.empty()) return;

@@ -155,6 +155,7 @@ struct Checks {
     bool capacity{true};
     bool constraints{true};
     bool orphans{true};
+    bool model{true};       // never read from a file; a prediction does without the model
     bool imported_tasks{};  // no steady task of an imported state may stop
     std::vector<Assertion> always;      // "P", or "P -> Q within D"
     std::vector<Assertion> sometimes;   // must be seen at least once over a sweep of seeds

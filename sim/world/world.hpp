@@ -149,6 +149,15 @@ public:
     // A check asks this about a case that it would otherwise fail. Returns true, and counts the
     // excuse, if its cause at `since` is still within the bound in scenario/excuses.cpp.
     [[nodiscard]] bool excuses(std::string_view name, Instant since);
+    // A check that does not look at every case counts them by a row of scenario/omissions.cpp.
+    void omit(std::string_view name, Tally::Share share) {
+        coverage.checks.count(omission_named(name), share);
+    }
+    // Counts one such case, and returns `is_omitted`.
+    bool omits(std::string_view name, bool is_omitted) {
+        omit(name, {is_omitted ? 0U : 1U, is_omitted ? 1U : 0U});
+        return is_omitted;
+    }
     // The first failure stands; later ones are its consequences.
     void fail(CheckName judge, std::string message);
     [[nodiscard]] const std::optional<Failure>& failure() const { return failure_; }

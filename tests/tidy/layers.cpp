@@ -62,7 +62,7 @@ const std::map<std::string, std::string>& layers_by_parent() {
         {"sim/run/", ". > regions > narration"},
         {"sim/script/", "verbs > faults > workloads draw"},
         {"sim/model/", "jobs > placement tasks access > ."},
-        {"sim/checks/", ". > data > decisions rollouts tasks > placement raft"},
+        {"sim/checks/", ". > data > decisions rollouts tasks > placement raft sampling"},
         {"sim/script/workloads/", "tenants waits > ."},
         {"sim/world/", "nodes servers > external network > . > kernel > releases"},
         {"sim/scenario/", "reader > . > import"},
@@ -141,10 +141,10 @@ std::vector<std::string> layer_violations(const Includes& sources) {
         if (const std::string_view why = why_misplaced(path); !why.empty())
             violations.push_back(path + " " + std::string{why});
         for (const std::string& header : headers) {
-            const bool asks_scheduler =
-                header.starts_with("engine/scheduler/") &&
+            const bool asks_engine =
+                (header.starts_with("engine/scheduler/") || header.starts_with("engine/cron/")) &&
                 (path.starts_with("sim/checks/") || path.starts_with("sim/run/"));
-            if (asks_scheduler || (path.starts_with("sim/model/") && !is_open_to_the_model(header)))
+            if (asks_engine || (path.starts_with("sim/model/") && !is_open_to_the_model(header)))
                 violations.push_back(path + " includes " + header +
                                      ", but the engine must not be its own judge");
         }

@@ -91,12 +91,13 @@ void ResponseChecker::request_closed(World& world, std::uint64_t id,
     if (closed.empty() || response == nullptr || !is_decision(*response)) return;
     const OpenRequest& open = closed.mapped();
     // An earlier release does not show from which state it answers a query.
-    if (!world.servers[open.server].release().empty()) return;
+    if (!world.servers[open.server].release().empty())
+        return world.omit("answers-of-releases", {0, 1});
     if (response->has_autopilot_configuration() && !open.read_at) return;
     const std::uint64_t last = open.read_at.value_or(response->index());
     auto states =
         stores(world, open.request->has_query() ? last : std::min(open.leaders_at, last), last);
-    if (states.empty()) return;
+    if (world.omits("answers-of-releases", states.empty())) return;
     check_exchange(world, {*open.request, *response, has_acl_, std::move(states), open.earliest,
                            open.latest, open.sent_at, world.now(open.server) - open.sent_time,
                            open.parked_at, open.replaced_at});

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -23,10 +24,12 @@ struct Commit {
     // The leader has decided on one of these states. The last one is `before`.
     std::span<const state::StateView> bases;
     std::uint32_t leader{};
-    Instant proposed_at{};  // by the leader's monotonic clock
-    bool follows_forced_collection{};
-    std::string_view refusal;       // empty if the entry has taken effect
-    const state::Changes& changes;  // from which a server wakes its blocking queries
+    Instant proposed_at{};                        // by the leader's monotonic clock
+    std::optional<Instant> forced_collection_at;  // the latest `system gc`
+    std::string_view refusal;                     // empty if the entry has taken effect
+    const state::Changes& changes;                // from which a server wakes its blocking queries
+    bool is_touched{};                            // see Sampler
+    mutable std::size_t rows_read{};              // by rules that pass over a job or a table
 
     // No user and no node has asked for the entry.
     [[nodiscard]] bool is_automatic() const {

@@ -1,12 +1,12 @@
 // Judges what an entry does to allocations. See commit.hpp.
 #include <algorithm>
-#include <map>
 #include <set>
 
 #include "engine/state/features.hpp"
 #include "sim/checks/decisions/commit.hpp"
 #include "sim/checks/decisions/model_reader.hpp"
 #include "sim/checks/decisions/plan_checker.hpp"
+#include "sim/checks/placement/summaries.hpp"
 #include "sim/model/jobs/failures.hpp"
 #include "sim/model/jobs/obligations.hpp"
 #include "sim/model/jobs/surges.hpp"
@@ -17,7 +17,8 @@ namespace {
 
 bool drain_may_move(const Commit& commit, const state::StateView& view,
                     const model::Instance& one) {
-    const model::Fleet fleet = commit.world.part<ModelReader>().fleet(view);
+    const model::Fleet fleet =
+        commit.world.part<ModelReader>().fleet_of_node(view, state::to_uuid(one->node_id()));
     const model::Host* const host = fleet.host_of(one);
     if (host == nullptr || !host->node->has_drain_strategy()) return false;
     const schema::DrainStrategy& drain = host->node->drain_strategy();
@@ -97,10 +98,9 @@ void check_newer_decisions(const Commit& commit, const state::AllocationRow& was
 // The cluster may have changed since the plan was made.
 void check_arrivals(const Commit& commit, const std::vector<state::AllocationPtr>& arrivals) {
     const auto& reader = commit.world.part<ModelReader>();
-    const model::Fleet fleet = reader.fleet(commit.after);
     for (const state::AllocationPtr& row : arrivals) {
         const model::Instance one = reader.instance(row);
-        const model::Fleet rest = fleet.without(one);
+        const model::Fleet rest = reader.fleet_of_node(commit.after, row->node_id).without(one);
         const model::Host* const host = rest.host_of(one);
         commit.require("constraints", host != nullptr && model::takes_work(*host->node), one.text(),
                        "is placed on a node that takes no work");
@@ -119,36 +119,26 @@ void check_arrivals(const Commit& commit, const std::vector<state::AllocationPtr
     }
 }
 
+bool has_right_status(const state::StateView& view, const state::JobKey& key) {
+    const state::JobPtr job = view.job(key);
+    if (!job || job->type() == "system" || job->has_periodic() || job->has_parameterized_job() ||
+        view.feature_level() < state::pending_level)
+        return true;
+    bool has_live = false;
+    for (const state::AllocationPtr& row : view.allocations_of(key))
+        has_live = has_live || !row->terminal();
+    return has_live == (job->status() == "running");
+}
+
 void check_counts(const Commit& commit, const state::JobKey& key) {
     const state::JobPtr job = commit.after.job(key);
-    const auto& cluster = commit.world.scenario.cluster;
-    if (!job || cluster.level != 0 || !cluster.release.empty()) return;  // see check_summaries()
-    std::map<state::ClientStatus, std::int32_t> rest;
-    bool has_live = false;
-    for (const state::AllocationPtr& row : commit.after.allocations_of(key)) {
-        has_live = has_live || !row->terminal();
-        if (row->body.job_create_index() == job->create_index()) ++rest[row->client_status];
-    }
-    using enum state::ClientStatus;
-    if (const auto summary = commit.after.job_summary(key)) {
-        for (const schema::TaskGroupSummary& group : summary->summary()) {
-            rest[pending] -= group.starting();
-            rest[running] -= group.running();
-            rest[unknown] -= group.unknown();
-            rest[failed] -= group.failed();
-            rest[complete] -= group.complete();
-        }
-    }
-    // The counts of ended allocations outlast their rows.
-    commit.require("summary",
-                   rest[pending] == 0 && rest[running] == 0 && rest[unknown] == 0 &&
-                       rest[failed] <= 0 && rest[complete] <= 0,
+    if (!job || !has_exact_summaries(commit.world.scenario)) return;
+    commit.rows_read +=
+        static_cast<std::size_t>(std::ranges::distance(commit.after.allocations_of(key)));
+    commit.require("summary", keeps_summary(commit.world, commit.after, key),
                    "the summary of job " + job->id(), "differs from its allocations");
-    if (job->type() != "system" && !job->has_periodic() && !job->has_parameterized_job())
-        commit.require("records",
-                       has_live == (job->status() == "running") ||
-                           commit.after.feature_level() < state::pending_level,
-                       "job " + job->id(), "is wrongly " + job->status());
+    commit.require("records", has_right_status(commit.after, key), "job " + job->id(),
+                   "is wrongly " + job->status());
 }
 
 }  // namespace

@@ -39,13 +39,17 @@ private:
         Instant at{};
         std::uint64_t applied_index{};  // the leader's, before it has proposed the entry
     };
-    void judge(World& world, std::uint64_t index, const Proposal& proposal);
+    void follow(World& world, const state::StateView& view, std::uint64_t index,
+                const Proposal& proposal);
+    // Returns its work, in the sampler's units.
+    std::size_t judge(World& world, std::uint64_t index, const schema::Entry& entry,
+                      const Proposal& proposal, bool is_touched);
 
     std::map<std::pair<std::uint64_t, raft::Term>, Proposal> proposals_;  // by index and term
     std::map<std::uint32_t, std::pair<std::uint64_t, std::uint64_t>>
         before_step_;  // each server's applied and last index
     std::set<state::JobKey> early_launches_;
-    Instant forced_collection_ends_{};
+    std::optional<Instant> forced_collection_at_;
     HoldChecker hold_;
 };
 

@@ -102,12 +102,13 @@ template <class Kind>
 void check_table(const Commit& commit, const auto& is_exempt) {
     constexpr std::size_t rows_in_one_entry = 1000;
     // An operator's `system gc` asks for no age.
-    const bool has_thresholds = commit.is_automatic() && !commit.follows_forced_collection;
+    const bool has_thresholds = commit.is_automatic();
     const bool is_complete =
         commit.entry.reap().everything() &&
         commit.before.tables().of<state::Evaluations>().size() < rows_in_one_entry;
     const std::string subject = "one of the " + std::string{Kind::name};
     const auto rows = commit.before.tables().of<Kind>().all();
+    commit.rows_read += commit.before.tables().of<Kind>().size();
     for (auto row = rows.begin(); row != rows.end(); ++row) {
         const auto require = [&](const auto& condition, const char* violation) {
             commit.require("collection", could_see<Kind>(commit, row.key(), condition), subject,
@@ -128,11 +129,14 @@ void check_table(const Commit& commit, const auto& is_exempt) {
                     ? !gc_status_of(commit.before, **row).is_in_use
                     : could_see<Kind>(commit, row.key(), std::not_fn(&GcStatus::is_in_use));
             commit.require("collection", is_unused, subject, "is collected, although it is in use");
-            require(
-                [&](const GcStatus& one) {
-                    return !has_thresholds || (!one.is_in_use && one.expires_at <= commit.time());
-                },
-                "is collected too early");
+            const auto is_old = [&](const GcStatus& one) {
+                return !has_thresholds || (!one.is_in_use && one.expires_at <= commit.time());
+            };
+            const auto& forced_at = commit.forced_collection_at;
+            commit.require("collection",
+                           could_see<Kind>(commit, row.key(), is_old) ||
+                               (forced_at && commit.world.excuses("forced-collection", *forced_at)),
+                           subject, "is collected too early");
         }
     }
 }

@@ -1,10 +1,10 @@
 // Judges the versions of jobs, and the launches of periodic jobs. See commit.hpp.
 #include <algorithm>
 
-#include "engine/cron/schedule.hpp"
 #include "engine/schema/periodic_launch.pb.h"
 #include "sim/checks/decisions/commit.hpp"
 #include "sim/checks/decisions/commit_checker.hpp"
+#include "sim/model/cron.hpp"
 #include "sim/model/jobs/updates.hpp"
 
 namespace drover::sim {
@@ -40,6 +40,7 @@ void check_new_version(const Commit& commit, const state::JobPtr& was, const sch
 }
 
 void check_scaling_policies(const Commit& commit) {
+    commit.rows_read += commit.after.tables().of<state::Jobs>().size();
     std::size_t written = 0;
     for (const state::JobPtr& job : commit.after.jobs()) {
         for (const schema::TaskGroup& group : job->task_groups()) {
@@ -68,6 +69,7 @@ bool counts_children(const state::StateView& view, const state::JobKey& parent) 
 // A lower feature level may have left wrong counts.
 void check_children(const Commit& commit, const state::JobKey& parent) {
     if (commit.after.feature_level() < state::release_0_5_level) return;
+    commit.rows_read += commit.after.tables().of<state::Jobs>().size();
     commit.require("summary",
                    counts_children(commit.after, parent) || !counts_children(commit.before, parent),
                    "the summary of job " + parent.id, "differs from its children");
@@ -95,9 +97,8 @@ std::string wrong_launch(const Commit& commit, const state::StateView& view,
     if (!std::ranges::equal(parent->task_groups(), child.task_groups(), {}, bytes, bytes) ||
         parent->priority() != child.priority())
         return "differs from its parent";
-    const auto schedule = cron::Schedule::of(parent->periodic(), {});
     const auto last = view.periodic_launch(key);
-    if (!schedule || !last) return {};
+    if (!model::is_in_utc(parent->periodic()) || !last) return {};
     const std::string stem = child.id().substr(0, child.id().rfind('-') + 1);
     std::chrono::seconds named{std::stoll(child.id().substr(stem.size()))};
     const auto id_before = [&] {
@@ -112,11 +113,12 @@ std::string wrong_launch(const Commit& commit, const state::StateView& view,
         WallTime{last->launch()} > commit.time() && commit.clock_error() > std::chrono::minutes{1};
     if (is_repetition || is_ignored)
         return WallTime{} + named <= commit.time() ? "" : "is launched before its time";
-    const auto due = schedule->next(WallTime{last->launch()});
+    const auto due = model::launch_after(parent->periodic(), WallTime{last->launch()});
     return due && commit.has_reached(due->value()) ? "" : "is launched before its time";
 }
 
 void check_launch(const Commit& commit, const schema::Job& child) {
+    commit.rows_read += commit.after.tables().of<state::Allocations>().size();
     const auto allows = [&](const state::StateView& view) {
         return wrong_launch(commit, view, child).empty();
     };

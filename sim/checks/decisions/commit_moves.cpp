@@ -4,6 +4,7 @@
 #include "engine/views/answer.hpp"
 #include "sim/checks/decisions/commit.hpp"
 #include "sim/checks/decisions/model_reader.hpp"
+#include "sim/checks/sampling/sampler.hpp"
 #include "sim/model/jobs/rebalances.hpp"
 #include "sim/model/jobs/surges.hpp"
 #include "sim/model/placement/placer.hpp"
@@ -43,16 +44,16 @@ private:
         });
     }
     [[nodiscard]] bool has_obstacle() const {
-        const auto target = fleet_.hosts.find(move_.to_node_id());
+        const model::Host* const target = fleet_.hosts.find(move_.to_node_id());
         return follows("failed") || !model::may_rebalance(fleet_, records_, *old_) ||
-               target == fleet_.hosts.end() || !model::takes_work(*target->second.node);
+               target == nullptr || !model::takes_work(*target->node);
     }
     [[nodiscard]] bool may_lack_room() const {
         const auto competes = [&](const schema::Move& one) {
             return one.status() == "moving" && one.to_node_id() == move_.to_node_id();
         };
         return any_move(commit_.after, competes) ||
-               model::fits_on(fleet_, fleet_.hosts.at(move_.to_node_id()), request_of(*old_))
+               model::fits_on(fleet_, *fleet_.hosts.find(move_.to_node_id()), request_of(*old_))
                        .answer != model::Fit::yes;
     }
     [[nodiscard]] bool is_ordered() const {
@@ -80,9 +81,11 @@ private:
     const Commit& commit_;
     const schema::Move& move_;
     const ModelReader& reader_ = commit_.world.part<ModelReader>();
-    const model::Fleet fleet_ = reader_.fleet(commit_.before);
     const model::JobRecords records_ =
         reader_.records(commit_.before, {move_.namespace_(), move_.job_id()});
+    const model::Fleet fleet_ = model::with_job(
+        reader_.sampled_fleet(commit_.world, commit_.before, {state::to_uuid(move_.to_node_id())}),
+        records_);
     const model::Instance* old_ = records_.find(move_.id());
 };
 
@@ -129,8 +132,22 @@ std::string first_vacant_name(const model::JobRecords& records, const schema::Ta
     }
 }
 
-// An operator may ask for a plan at any time.
-void check_rebalance_plans(const Commit& commit) {
+// Each allocation is tried on each node, and each such move is compared on all nodes. Returns the
+// work of that.
+std::size_t choose_tried_moves(World& world, model::RebalanceCase& cluster) {
+    constexpr std::size_t work_max = 1'000'000;
+    const std::size_t nodes = cluster.fleet.hosts.size();
+    const std::size_t work = 1 + nodes * (50 + (nodes + cluster.movable.size()) / 4);
+    Prng prng = world.part<Sampler>().next_stream();
+    cluster.tried = cluster.movable;
+    if (!is_small(world)) keep_sample(cluster.tried, 1 + work_max / work, prng);
+    world.omit("rebalance-moves",
+               {cluster.tried.size(), cluster.movable.size() - cluster.tried.size()});
+    return work * cluster.tried.size();
+}
+
+// An operator may ask for a plan at any time. Returns its work.
+std::size_t check_rebalance_plans(const Commit& commit) {
     const state::StateView& view = commit.after;
     const auto& reader = commit.world.part<ModelReader>();
     model::RebalanceCase cluster{reader.fleet(view)};
@@ -149,6 +166,7 @@ void check_rebalance_plans(const Commit& commit) {
                 cluster.blocked.push_back({*job, *group, first_vacant_name(records, *group)});
         }
     }
+    const std::size_t work = choose_tried_moves(commit.world, cluster);
     for (const std::string goal : {"blocked", "preferences", "empty"}) {
         schema::Query query;
         query.mutable_rebalance_plan()->add_goals(goal);
@@ -159,6 +177,7 @@ void check_rebalance_plans(const Commit& commit) {
                                       : model::wrong_rebalance(cluster, goal, response.rebalance());
         commit.require("rebalance", wrong.empty(), "the plan for the goal " + goal, wrong);
     }
+    return work;
 }
 
 }  // namespace
@@ -167,9 +186,13 @@ void check_moves(const Commit& commit) {
     constexpr std::uint64_t entries_between_plans = 100;
     const bool is_rebalance = commit.entry.has_change_rebalance();
     if (is_rebalance) check_move_changes(commit);
-    if (is_rebalance || (commit.after.applied_index() % entries_between_plans == 0 &&
-                         commit.after.feature_level() >= 5))
-        check_rebalance_plans(commit);
+    if (!is_rebalance && (commit.after.applied_index() % entries_between_plans != 0 ||
+                          commit.after.feature_level() < 5))
+        return;
+    if (!ModelReader::is_readable(commit.after))
+        return commit.world.omit("rebalance-plans", {0, 1});
+    commit.world.part<ModelReader>().sample(commit.world, "rebalance-plans", is_rebalance,
+                                            [&] { return check_rebalance_plans(commit); });
 }
 
 }  // namespace drover::sim

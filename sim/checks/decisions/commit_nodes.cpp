@@ -96,10 +96,12 @@ void check_computed_class(const Commit& commit, const schema::Node& node) {
         }
         return traits;
     };
+    // The other nodes of the class were compared when they registered, so one stands for all.
     for (const state::NodePtr& other : commit.after.nodes()) {
-        if (other->computed_class() == node.computed_class())
-            commit.require("constraints", traits_of(*other) == traits_of(node), node.name(),
-                           "shares its computed class with the different " + other->name());
+        ++commit.rows_read;
+        if (other->computed_class() == node.computed_class() && other->id() != node.id())
+            return commit.require("constraints", traits_of(*other) == traits_of(node), node.name(),
+                                  "shares its computed class with the different " + other->name());
     }
 }
 

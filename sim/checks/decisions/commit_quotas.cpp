@@ -112,10 +112,14 @@ void check_quota_records(const Commit& commit) {
         std::ranges::none_of(std::array{allocations, jobs, deployments, nodes}, has_changed))
         return;
     const auto& reader = commit.world.part<ModelReader>();
-    const model::Fleet before = reader.fleet(commit.before), after = reader.fleet(commit.after);
-    if (commit.entry.has_apply_plan()) check_growth(commit, before, after);
-    check_kept_room(commit, before, after);
-    check_shown_use(commit, after);
+    reader.sample(commit.world, "quota-entries", commit.is_touched, [&] {
+        const model::Fleet before = reader.fleet_of_quotas(commit.before),
+                           after = reader.fleet_of_quotas(commit.after);
+        if (commit.entry.has_apply_plan()) check_growth(commit, before, after);
+        check_kept_room(commit, before, after);
+        check_shown_use(commit, after);
+        return std::size_t{0};
+    });
 }
 
 }  // namespace drover::sim

@@ -30,9 +30,13 @@ void check_keyring(const Commit& commit, const schema::RootKeyChange& change) {
 void check_host_volume(const Commit& commit, const schema::HostVolume* was,
                        const schema::HostVolume& now) {
     const auto require = commit.rules_for("volumes", "volume " + now.name());
+    const auto has_text = [&](const std::string& text) {
+        const bool is_imported = now.create_index() <= commit.world.imported_index();
+        return commit.world.omits("imported-volumes", text.empty() && is_imported) || !text.empty();
+    };
     if (now.state() != "ready")
-        return require(!now.state_description().empty(), "does not say why it is not ready");
-    require(!now.host_path().empty(), "is ready without a path");
+        return require(has_text(now.state_description()), "does not say why it is not ready");
+    require(has_text(now.host_path()), "is ready without a path");
     if (now.is_registered()) return;
     require(now.capacity_bytes() >= now.requested_capacity_min_bytes(),
             "is smaller than requested");

@@ -1,7 +1,11 @@
 // A change of an object ends each blocking query that shows the object. See commit.hpp.
+#include <set>
+#include <tuple>
+
 #include "engine/state/query/query.hpp"
 #include "engine/state/rows.hpp"
 #include "sim/checks/decisions/commit.hpp"
+#include "sim/checks/decisions/model_reader.hpp"
 #include "sim/model/access/messages.hpp"
 
 namespace drover::sim {
@@ -67,9 +71,13 @@ bool takes_work(const state::StateView& view, std::string_view table, const Uuid
     return view.node(node) && (!table.starts_with("csi") || view.find<state::CsiNodes>(node));
 }
 
+// The rows of one entry share most of their queries. This has the kind, the namespace and the ID.
+using Asked = std::set<std::tuple<std::string_view, std::string, std::string>>;
+
 void check_woken(const Commit& commit, std::string_view table, std::string_view space,
-                 const Watches& watches) {
+                 const Watches& watches, Asked& asked) {
     for (const Watch& watch : watches) {
+        if (!asked.emplace(watch.first, space, watch.second).second) continue;
         const schema::Query query = query_of(watch);
         if (query.has_node_work() && !takes_work(commit.after, table, state::to_uuid(watch.second)))
             continue;
@@ -83,19 +91,17 @@ void check_woken(const Commit& commit, std::string_view table, std::string_view 
     }
 }
 
-}  // namespace
-
-void check_watches(const Commit& commit) {
-    constexpr std::uint64_t sampling_interval = 7;  // to judge each entry would slow the swarm down
+// Returns the number of queries.
+std::size_t check_all_woken(const Commit& commit) {
     const std::uint64_t index = commit.after.applied_index();
-    if (index % sampling_interval != 0) return;
+    Asked asked;
     state::for_each_plain_kind([&]<class Kind>(Kind) {
         if constexpr (requires(typename Kind::Pointer row) { watches_of(*row); }) {
             if (Kind::name == state::JobVersions::name) return;
             commit.for_each_change<Kind>([&](const auto&, const auto& now) {
                 if (now && now->modify_index() == index)
-                    check_woken(commit, Kind::name, model::access::space_of(*now),
-                                watches_of(*now));
+                    check_woken(commit, Kind::name, model::access::space_of(*now), watches_of(*now),
+                                asked);
             });
         }
     });
@@ -110,7 +116,17 @@ void check_watches(const Commit& commit) {
         if (!now->body.deployment_id().empty())
             watches.emplace_back("deployment_allocations", now->body.deployment_id());
         if (now->body.alloc_modify_index() == index) watches.emplace_back("node_work", node);
-        check_woken(commit, "allocations", now->job->namespace_(), watches);
+        check_woken(commit, "allocations", now->job->namespace_(), watches, asked);
+    });
+    return asked.size();
+}
+
+}  // namespace
+
+// The index of a job's query depends on all its rows, which the rules before have counted.
+void check_watches(const Commit& commit) {
+    commit.world.part<ModelReader>().sample(commit.world, "watches", false, [&] {
+        return 30 * check_all_woken(commit) + 10 * commit.rows_read;
     });
 }
 

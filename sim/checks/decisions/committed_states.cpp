@@ -1,14 +1,12 @@
 #include "sim/checks/decisions/committed_states.hpp"
 
 #include "engine/schema/entry.pb.h"
-#include "sim/checks/decisions/model_reader.hpp"
-#include "sim/scenario/verb.hpp"
 #include "sim/world/world.hpp"
 
 namespace drover::sim {
 namespace {
 
-constexpr std::uint64_t states_kept = 256;
+constexpr std::uint64_t states_kept = 256, states_kept_max = 8192;
 
 // A server may apply an entry in the step that writes it.
 std::optional<raft::Entry> applied_entry(const ServerProcess& server,
@@ -26,16 +24,14 @@ std::optional<raft::Entry> applied_entry(const ServerProcess& server,
 
 }  // namespace
 
-CommittedStates::CommittedStates(const Scenario& scenario)
-    : is_always_active_{!clients_of(scenario.clients, "tenant").empty() ||
-                        (!scenario.large && has_step(scenario, Impact::restore))} {}
-
 void CommittedStates::server_stepped(World& world, const ServerProcess& server,
                                      const std::vector<server::Effect>& effects) {
-    if (!is_always_active_ && !is_modelled(world, server.view())) return;
+    if (!world.scenario.checks.model) return;
     const std::uint64_t applied = server.view().applied_index();
     if (applied <= newest_index()) return;
-    const std::uint64_t oldest = applied - std::min(applied, states_kept);
+    const std::uint64_t oldest =
+        std::clamp(needed_from_, applied - std::min(applied, states_kept_max),
+                   applied - std::min(applied, states_kept));
     for (std::uint64_t index = std::max(newest_index(), oldest) + 1; index <= applied; ++index)
         records_[index].entry = applied_entry(server, effects, raft::Index{index});
     records_[applied].view = server.view();
@@ -43,21 +39,27 @@ void CommittedStates::server_stepped(World& world, const ServerProcess& server,
 }
 
 const state::StateView* CommittedStates::state_at(std::uint64_t index) {
-    const auto found = records_.find(index);
-    if (found == records_.end()) return nullptr;
-    Record& record = found->second;
-    if (record.view) return &*record.view;
-    // The table of servers changes with the Raft configuration, which is not replayed.
-    if (!record.entry || record.entry->kind != raft::EntryKind::normal) return nullptr;
-    const state::StateView* const before = state_at(index - 1);
-    if (before == nullptr) return nullptr;
-    state::State replayed = state::State::fork(*before);
-    if (record.entry->payload().empty()) {
-        replayed.apply_empty(index);
-    } else if (replayed.apply(index, entry_at(index)).outcome == state::Applied::unknown) {
-        return nullptr;
+    const auto wanted = records_.find(index);
+    if (wanted == records_.end()) return nullptr;
+    auto at = wanted;
+    for (; !at->second.view; --at) {
+        // The table of servers changes with the Raft configuration, which is not replayed.
+        const std::optional<raft::Entry>& entry = at->second.entry;
+        if (!entry || entry->kind != raft::EntryKind::normal || !records_.contains(at->first - 1))
+            return nullptr;
     }
-    return &record.view.emplace(replayed.view());
+    while (at != wanted) {
+        state::State replayed = state::State::fork(*at->second.view);
+        auto& [next, record] = *++at;
+        replayed_bytes_ += record.entry->payload().size();
+        if (record.entry->payload().empty()) {
+            replayed.apply_empty(next);
+        } else if (replayed.apply(next, entry_at(next)).outcome == state::Applied::unknown) {
+            return nullptr;
+        }
+        record.view.emplace(replayed.view());
+    }
+    return &*wanted->second.view;
 }
 
 schema::Entry CommittedStates::entry_at(std::uint64_t index) const {

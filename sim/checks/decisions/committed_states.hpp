@@ -1,9 +1,9 @@
-// Keeps the replicated state at each recent index, in small worlds and in scenarios with tenants
-// or restores.
+// Keeps the replicated state at each recent index.
 #pragma once
 
 #include <map>
 #include <optional>
+#include <utility>
 
 #include "engine/state/view.hpp"
 #include "sim/world/observer.hpp"
@@ -16,8 +16,6 @@ namespace drover::sim {
 
 class CommittedStates final : public Observer {
 public:
-    explicit CommittedStates(const Scenario& scenario);
-
     void server_stepped(World& world, const ServerProcess& server,
                         const std::vector<server::Effect>& effects) override;
     void servers_replaced(World& /*world*/) override { records_.clear(); }
@@ -25,8 +23,12 @@ public:
     [[nodiscard]] std::uint64_t newest_index() const {
         return records_.empty() ? 0 : records_.rbegin()->first;
     }
+    // A busy leader has many entries under way, which are judged by states that are not recent.
+    void keep_from(std::uint64_t index) { needed_from_ = index; }
     // Returns null if the index is too old. The result is valid until the next step of a server.
     [[nodiscard]] const state::StateView* state_at(std::uint64_t index);
+    // Counts the bytes of the entries that state_at() has applied since the last call.
+    [[nodiscard]] std::size_t take_replayed_bytes() { return std::exchange(replayed_bytes_, 0); }
     // Returns an empty entry if the index is too old, or holds no command.
     [[nodiscard]] schema::Entry entry_at(std::uint64_t index) const;
 
@@ -37,8 +39,9 @@ private:
         std::optional<state::StateView> view;
     };
 
-    bool is_always_active_;
     std::map<std::uint64_t, Record> records_;
+    std::uint64_t needed_from_{UINT64_MAX};
+    std::size_t replayed_bytes_{};
 };
 
 }  // namespace drover::sim

@@ -6,7 +6,6 @@
 
 #include "engine/base/sometimes.hpp"
 #include "engine/control/leader/leader.hpp"
-#include "engine/cron/schedule.hpp"
 #include "engine/schema/periodic_launch.pb.h"
 #include "engine/schema/scheduler_configuration.pb.h"
 #include "engine/schema/variable.pb.h"
@@ -15,8 +14,10 @@
 #include "sim/checks/decisions/model_reader.hpp"
 #include "sim/checks/decisions/records_text.hpp"
 #include "sim/checks/placement/failure_log.hpp"
+#include "sim/model/cron.hpp"
 #include "sim/model/jobs/failures.hpp"
 #include "sim/model/placement/quotas.hpp"
+#include "sim/scenario/import/imported_state.hpp"
 #include "sim/scenario/reader/step_keys.hpp"
 #include "sim/scenario/verb.hpp"
 #include "sim/world/world.hpp"
@@ -29,10 +30,8 @@ constexpr Duration reaction_time = std::chrono::seconds{8};
 
 std::optional<model::Obligation> next_launch(const state::StateView& view, const schema::Job& job) {
     const auto last = view.periodic_launch(state::key_of(job));
-    const auto schedule = cron::Schedule::of(job.periodic(), {});
-    if (!last || !schedule || job.stop() || (job.has_parameterized_job() && !job.dispatched()))
-        return std::nullopt;
-    const auto due = schedule->next(WallTime{last->launch()});
+    if (!last || !model::launches_by_time(job)) return std::nullopt;
+    const auto due = model::launch_after(job.periodic(), WallTime{last->launch()});
     if (!due) return std::nullopt;
     model::Obligation obligation{
         "launch job " + job.id() + " after index " + std::to_string(last->modify_index()), *due};
@@ -49,7 +48,7 @@ std::optional<model::Obligation> next_launch(const state::StateView& view, const
     for (const state::AllocationPtr& row : view.allocations()) {
         if (row->job->parent_id() == job.id() && row->server_terminal()) return std::nullopt;
     }
-    obligation.grace = schedule->next(*due).value_or(*due) - *due;
+    obligation.grace = model::launch_after(job.periodic(), *due).value_or(*due) - *due;
     return obligation;
 }
 
@@ -100,6 +99,23 @@ bool awaits_retry(const model::JobRecords& records) {
     });
 }
 
+std::string action_text(const model::Obligation& obligation, const state::JobKey& key,
+                        const model::JobRecords& records) {
+    return obligation.action + " of job " + key.id + " version " +
+           std::to_string(records.job ? records.job->version() : 0);
+}
+
+// The real cluster may have lacked something that an import leaves out, such as Consul.
+bool was_due_in_import(const World& world, const state::JobKey& key, const std::string& action) {
+    const ImportedState& imported = *world.scenario.cluster.state;
+    const auto& reader = world.part<ModelReader>();
+    const model::JobRecords records = reader.records(imported.view, key);
+    return std::ranges::any_of(
+        model::obligations_of(reader.fleet(imported.view), records), [&](const auto& one) {
+            return one.due <= imported.time && action_text(one, key, records) == action;
+        });
+}
+
 }  // namespace
 
 // A leader that wrongly claims to be busy only postpones its verdict to the check "converge".
@@ -139,6 +155,15 @@ model::JobRecords remembered_records(const World& world, const state::StateView&
     return records;
 }
 
+bool is_as_imported(const World& world, const state::StateView& view, const state::JobKey& key) {
+    const auto& imported = world.scenario.cluster.state;
+    if (!imported || (!imported->view.job(key) && imported->view.allocations_of(key).empty()))
+        return false;
+    return std::ranges::none_of(view.evaluations_of(key), [&](const auto& evaluation) {
+        return evaluation->create_index() > world.imported_index();
+    });
+}
+
 bool has_blocked_evaluation(const model::JobRecords& records) {
     return std::ranges::any_of(records.waiting,
                                [](const auto& one) { return one->status() == "blocked"; });
@@ -147,21 +172,25 @@ bool has_blocked_evaluation(const model::JobRecords& records) {
 void DueChecker::poll(World& world) {
     note_clock_steps(world);
     const ServerProcess* const leader = world.now() < next_sample_ ? nullptr : world.leader();
-    if (leader == nullptr || !is_modelled(world, leader->view()) || !is_idle(world, *leader))
-        return;
+    if (leader == nullptr || !world.scenario.checks.model) return;
+    if (!leader->release().empty()) {
+        next_sample_ = world.now() + sample_interval;
+        return world.omit("leaders-of-releases", {0, 1});
+    }
+    if (!is_idle(world, *leader)) return;
+    world.omit("leaders-of-releases", {1, 0});
     const state::StateView& view = leader->view();
     next_sample_ = world.now() + sample_interval;
     auto earlier = std::exchange(waits_, {});
     const std::pair epoch{leader->term(), view.table_index(state::Table::restoration_pieces)};
     if (std::exchange(epoch_, epoch) != epoch) earlier.clear();
-    if (std::exchange(listed_index_, view.applied_index()) != view.applied_index())
-        list_obligations(world, view);
+    update_items(world, view);
     const auto sample = [&](const Item& item) {
         if (item.obligation.due <= world.wall(leader->number()))
             judge_wait(world, item,
                        waits_[item.obligation.action] = earlier[item.obligation.action]);
     };
-    std::ranges::for_each(items_, sample);
+    for (const auto& [job, items] : items_) std::ranges::for_each(items, sample);
     for (const state::NodePtr& node : view.nodes()) {
         if (node->status() == "ready" &&
             world.part<HeartbeatLog>().is_overdue(world, *leader, state::to_uuid(node->id())))
@@ -185,51 +214,92 @@ void DueChecker::note_clock_steps(const World& world) {
     }
 }
 
-void DueChecker::list_obligations(World& world, const state::StateView& view) {
-    items_.clear();
-    const model::Fleet fleet = world.part<ModelReader>().fleet(view);
-    std::set<state::JobKey> keys;
-    for (const auto& [id, host] : fleet.hosts) {
-        for (model::Obligation& obligation : model::obligations_of(host))
-            items_.push_back({"due", std::move(obligation)});
-        for (const model::Instance& one : host.live) keys.insert(state::key_of(*one.job));
+void DueChecker::update_items(World& world, const state::StateView& view) {
+    const bool has_changed = listed_index_ != view.applied_index();
+    if (!has_changed && rounds_.is_complete()) return;
+    std::set<state::JobKey> open;
+    for (const auto& [job, items] : items_) {
+        if (std::ranges::any_of(
+                items, [&](const Item& one) { return one.obligation.due <= world.wall(); }))
+            open.insert(job);
     }
-    for (const state::JobPtr& job : view.jobs()) {
-        keys.insert(state::key_of(*job));
-        if (!job->periodic().enabled()) continue;
-        if (auto obligation = next_launch(view, *job))
-            items_.push_back({"due", std::move(*obligation)});
-    }
-    for (model::Obligation& obligation : move_obligations(world, fleet, view))
-        items_.push_back({"rebalance", std::move(obligation)});
-    for (model::Obligation& obligation : key_obligations(world, view))
-        items_.push_back({"due", std::move(obligation)});
-    for (const state::JobKey& key : keys) {
-        const model::JobRecords records = remembered_records(world, view, key);
-        const CheckName check =
-            has_blocked_evaluation(records) ? CheckName{"blocked"} : CheckName{"due"};
-        world.judge(check);
-        for (model::Obligation& obligation : model::obligations_of(fleet, records)) {
-            if (obligation.fit.answer != model::Fit::yes) continue;
-            if (awaits_retry(records)) obligation.grace += std::chrono::minutes{6};
-            obligation.action += " of job " + key.id + " version " +
-                                 std::to_string(records.job ? records.job->version() : 0);
-            items_.push_back({check, std::move(obligation), key});
-        }
-    }
+    if (has_changed) items_.clear();
+    auto& sampler = world.part<Sampler>();
+    const auto& reader = world.part<ModelReader>();
+    model::Fleet fleet;
+    const bool has_fleet = reader.sample(world, "due-jobs", sampler.touches_anything(), [&] {
+        const auto& touched = sampler.touched_nodes();
+        fleet = reader.sampled_fleet(world, view, {touched.begin(), touched.end()});
+        if (has_changed) list_for_cluster(world, view, fleet);
+        return view.tables().of<state::Jobs>().size() * 5;
+    });
+    if (!has_fleet) return;
+    rounds_.go_on(sampler, open, [&](const state::JobKey& job, bool goes_first) {
+        return reader.sample(world, "due-jobs", goes_first,
+                             [&] { return list_for_job(world, view, fleet, job); });
+    });
 }
 
-void DueChecker::judge_wait(World& world, const Item& item, int& samples) const {
-    if (sample_interval * samples++ < reaction_time + item.obligation.grace) return;
+void DueChecker::list_for_cluster(World& world, const state::StateView& view,
+                                  const model::Fleet& fleet) {
+    listed_index_ = view.applied_index();
+    std::vector<Item>& items = items_[{}];
+    std::set<state::JobKey> keys;
+    for (const state::JobPtr& job : view.jobs()) keys.insert(state::key_of(*job));
+    for (const model::Host& host : fleet.hosts) {
+        for (model::Obligation& obligation : model::obligations_of(host))
+            items.push_back({"due", std::move(obligation)});
+        for (const model::Instance& one : host.live) keys.insert(state::key_of(*one.job));
+    }
+    rounds_.restart(std::move(keys));
+    for (model::Obligation& obligation : move_obligations(world, fleet, view))
+        items.push_back({"rebalance", std::move(obligation)});
+    for (model::Obligation& obligation : key_obligations(world, view))
+        items.push_back({"due", std::move(obligation)});
+}
+
+std::size_t DueChecker::list_for_job(World& world, const state::StateView& view,
+                                     const model::Fleet& fleet, const state::JobKey& key) {
+    const model::JobRecords records = remembered_records(world, view, key);
+    std::size_t work = 50 + 10 * records.instances.size();
+    if (records.job && records.job->periodic().enabled()) {
+        if (auto obligation = next_launch(view, *records.job))
+            items_[key].push_back({"due", std::move(*obligation)});
+        if (records.job->periodic().prohibit_overlap())
+            work += view.tables().of<state::Allocations>().size();
+    }
+    const CheckName check =
+        has_blocked_evaluation(records) ? CheckName{"blocked"} : CheckName{"due"};
+    world.judge(check);
+    if (records.job && model::is_per_node(*records.job)) work += 5 * fleet.hosts.size();
+    for (auto& obligation : model::obligations_of(model::with_job(fleet, records), records)) {
+        if (obligation.fit.answer != model::Fit::yes) work += 10 * fleet.hosts.size();
+        if (world.omits("unknown-fit", obligation.fit.answer == model::Fit::unknown) ||
+            obligation.fit.answer == model::Fit::no)
+            continue;
+        obligation.action = action_text(obligation, key, records);
+        items_[key].push_back({check, std::move(obligation), key, awaits_retry(records)});
+    }
+    return work;
+}
+
+void DueChecker::judge_wait(World& world, const Item& item, Wait& wait) const {
+    const Duration overdue =
+        sample_interval * wait.samples++ - reaction_time - item.obligation.grace;
+    if (overdue < Duration{} || wait.is_imported) return;
+    if (item.awaits_retry && world.excuses("retry-timer", world.now() - overdue)) return;
     const bool may_lag = item.obligation.due != WallTime{} && clock_stepped_at_;
     const auto deletion = deletions_.find(item.job.id);
     if ((may_lag && world.excuses("clock-step", *clock_stepped_at_)) ||
         (deletion != deletions_.end() && world.excuses("deleted-evaluation", deletion->second))) {
-        samples = 0;
+        wait.samples = 0;
         return;
     }
+    wait.is_imported = is_as_imported(world, world.leader()->view(), item.job) &&
+                       was_due_in_import(world, item.job, item.obligation.action);
+    if (wait.is_imported) return world.omit("imported-waits", {0, 1});
     const state::StateView& view = world.leader()->view();
-    const std::string details = records_text(world.part<ModelReader>().fleet(view),
+    const std::string details = records_text(world.part<ModelReader>().fleet_of_quotas(view),
                                              remembered_records(world, view, item.job));
     world.fail(item.check, "the leader is idle, but must " + item.obligation.action + details);
 }

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/checks/sampling/job_rounds.hpp"
 #include "sim/model/jobs/obligations.hpp"
 #include "sim/scenario/names.hpp"
 #include "sim/world/observer.hpp"
@@ -22,6 +23,9 @@ namespace drover::sim {
 // The server leads, has applied its log, and has no evaluation to process now.
 [[nodiscard]] bool is_idle(const World& world, const ServerProcess& server);
 [[nodiscard]] bool has_blocked_evaluation(const model::JobRecords& records);
+// The job is from an imported state, and the run has made no evaluation for it.
+[[nodiscard]] bool is_as_imported(const World& world, const state::StateView& view,
+                                  const state::JobKey& key);
 
 class DueChecker final : public Observer {
 public:
@@ -34,16 +38,26 @@ private:
         CheckName check;
         model::Obligation obligation;
         state::JobKey job{};
+        bool awaits_retry{};
+    };
+    struct Wait {
+        int samples{};       // so many in a row have found the action due
+        bool is_imported{};  // it was due in the imported state already
     };
     void note_clock_steps(const World& world);
-    void list_obligations(World& world, const state::StateView& view);
-    void judge_wait(World& world, const Item& item, int& samples) const;
+    void update_items(World& world, const state::StateView& view);
+    void list_for_cluster(World& world, const state::StateView& view, const model::Fleet& fleet);
+    // Returns its work, in the sampler's units.
+    std::size_t list_for_job(World& world, const state::StateView& view, const model::Fleet& fleet,
+                             const state::JobKey& key);
+    void judge_wait(World& world, const Item& item, Wait& wait) const;
 
     Instant next_sample_{};
     std::pair<raft::Term, std::uint64_t> epoch_;  // the leader's term, and the last restore
     std::uint64_t listed_index_{};
-    std::vector<Item> items_;
-    std::map<std::string, int> waits_;     // how many samples in a row have found each action due
+    JobRounds rounds_;
+    std::map<state::JobKey, std::vector<Item>> items_;  // the cluster's own have an empty key
+    std::map<std::string, Wait> waits_;                 // by action
     std::vector<Duration> clock_offsets_;  // of each server's wall clock from its monotonic clock
     std::optional<Instant> clock_stepped_at_;
     std::map<std::string, Instant> deletions_;  // when a step has last deleted a job's evaluations

@@ -73,9 +73,15 @@ bool HeartbeatLog::is_overdue(const World& world, const ServerProcess& leader,
                               const Uuid& node) const {
     const auto term = terms_.find(leader.number());
     if (term == terms_.end() || term->second.number != leader.term()) return false;
-    const Duration longest = 3 * shortest_ttl(world);
-    const Duration failover =
-        world.scenario.cluster.knobs.heartbeat_ttl ? longest : std::chrono::minutes{5};
+    // "In a large cluster, the heartbeat interval grows to stay within this rate."
+    constexpr std::int64_t heartbeats_per_second = 50;
+    const Duration stretched =
+        Duration{std::chrono::seconds{1}} * std::ssize(world.nodes) / heartbeats_per_second;
+    const Duration grace = shortest_ttl(world);
+    const Duration longest = 2 * std::max(grace, stretched) + grace;
+    const Duration failover = world.scenario.cluster.knobs.heartbeat_ttl
+                                  ? longest
+                                  : std::max<Duration>(longest, std::chrono::minutes{5});
     const auto contact = term->second.contacts.find(node);
     const Instant now = world.now(leader.number());
     return now > term->second.began_at + failover &&

@@ -9,6 +9,7 @@
 #include "engine/schema/objects/placement_scores.hpp"
 #include "sim/checks/decisions/model_reader.hpp"
 #include "sim/checks/decisions/records_text.hpp"
+#include "sim/checks/sampling/sampler.hpp"
 #include "sim/model/jobs/plan_review.hpp"
 #include "sim/world/world.hpp"
 
@@ -37,17 +38,18 @@ schema::SchedulerConfiguration settings_for(const state::StateView& view,
 
 // An allocation keeps its version of the job alive, even if the job's history has dropped it.
 state::JobPtr version_of(const schema::Allocation& allocation, const model::JobRecords& records) {
-    std::vector<state::JobPtr> known = records.versions;
-    for (const model::Instance& one : records.instances) known.push_back(one.job);
-    const auto found = std::ranges::find_if(known, [&](const state::JobPtr& job) {
+    const auto is_it = [&](const state::JobPtr& job) {
         return job->version() == allocation.job_version() &&
                job->create_index() == allocation.job_create_index();
-    });
-    return found == known.end() ? nullptr : *found;
+    };
+    const auto stored = std::ranges::find_if(records.versions, is_it);
+    if (stored != records.versions.end()) return *stored;
+    const auto holder = std::ranges::find_if(records.instances, is_it, &model::Instance::job);
+    return holder == records.instances.end() ? nullptr : holder->job;
 }
 
-void read_changes(World& world, model::PlanCase& plan) {
-    for (schema::Allocation& one : placements_in(plan.output.plan())) {
+void read_changes(World& world, model::PlanCase& plan, std::vector<schema::Allocation> placements) {
+    for (schema::Allocation& one : placements) {
         state::JobPtr job = version_of(one, plan.records);
         if (!job || model::find_group(*job, one.task_group()) == nullptr)
             return world.fail("count", one.name() + " belongs to no version of its job");
@@ -64,6 +66,33 @@ void read_changes(World& world, model::PlanCase& plan) {
             if (one != nullptr && one->is_live()) plan.stopped.push_back(*one);
         }
     }
+    for (const model::Instance& one : plan.placed)
+        plan.replaced_ids.insert(one->previous_allocation());
+    for (const model::Instance& one : plan.stopped) plan.stopped_ids.insert(one->id());
+}
+
+// Each change is compared with all nodes and with all allocations of its job, so a large plan
+// would take quadratic time. Returns the work of judging the sample.
+std::size_t sample_changes(World& world, model::PlanCase& plan, bool is_touched) {
+    constexpr std::size_t changes_min = 4;
+    const std::size_t work_max = is_touched || is_small(world) ? 5'000'000 : 100'000;
+    std::size_t work = 100 + 3 * (plan.records.instances.size() + plan.placed.size());
+    for (const model::Host& host : plan.fleet.hosts)
+        work += host.is_read ? 5 + host.live.size() : 1;
+    std::vector<std::string> sample;
+    for (const model::Instances* const list : {&plan.placed, &plan.updated, &plan.stopped}) {
+        for (const model::Instance& one : *list) {
+            const model::Host* const host = plan.fleet.host_of(one);
+            if (list != &plan.placed || host == nullptr || host->is_read)
+                sample.push_back(one->id());
+            plan.unjudged_ids.insert(one->id());
+        }
+    }
+    Prng prng = world.part<Sampler>().next_stream();
+    keep_sample(sample, std::max(work_max / work, changes_min), prng);
+    for (const std::string& id : sample) plan.unjudged_ids.erase(id);
+    world.omit("plan-changes", {sample.size(), plan.unjudged_ids.size()});
+    return work * (1 + sample.size()) + 200 * plan.placed.size();
 }
 
 }  // namespace
@@ -88,7 +117,9 @@ void PlanChecker::server_stepped(World& world, const ServerProcess& server,
         const auto* const order = std::get_if<server::ComputePlan>(&effect);
         if (order == nullptr) continue;
         orders_.erase({server.number(), order->work});  // of an earlier process
-        if (!server.release().empty() || order->asker || !is_modelled(world, order->view)) continue;
+        if (order->asker || !world.scenario.checks.model ||
+            world.omits("plans-of-releases", !server.release().empty()))
+            continue;
         orders_.emplace(std::pair{server.number(), order->work}, *order);
         check_turn(world, server, *order);
     }
@@ -101,7 +132,14 @@ void PlanChecker::step_begins(World& world, const ServerProcess& server,
         const auto* const result = std::get_if<server::PlanComputed>(&input);
         if (result == nullptr) continue;
         const auto order = orders_.extract({server.number(), result->work});
-        if (order && result->output) review(world, order.mapped(), *result->output);
+        // A failed evaluation has no plan. The check `due` waits for its retry.
+        if (!order || !result->output || result->output->evaluation().status() == "failed")
+            continue;
+        const bool is_touched =
+            world.part<Sampler>().touches_job(order.mapped().evaluation->job_id());
+        world.part<ModelReader>().sample(world, "plans", is_touched, [&] {
+            return review(world, order.mapped(), *result->output, is_touched);
+        });
     }
 }
 
@@ -113,13 +151,6 @@ void PlanChecker::check_turn(World& world, const ServerProcess& server,
         order.view.job({order.evaluation->namespace_(), order.evaluation->job_id()});
     if (!begun_.insert(order.evaluation->id()).second || !own ||
         order.evaluation->create_index() < own->job_modify_index())
-        return;
-    // "Every 2 s one evaluation that has waited for 30 s goes ahead." The server's clock may run
-    // fast, or may have been set back since.
-    constexpr Duration wait_max = std::chrono::seconds{30};
-    const auto created = applied_at_.lower_bound(order.evaluation->create_index());
-    if (order.wall - WallTime{order.evaluation->create_time()} >= wait_max ||
-        (created != applied_at_.end() && world.now() - created->second >= wait_max))
         return;
     for (const state::JobPtr& job : server.view().jobs()) {
         if (job->priority() <= own->priority() || job->job_modify_index() > applied_before_step_)
@@ -138,23 +169,48 @@ void PlanChecker::check_turn(World& world, const ServerProcess& server,
                 is_untouched = false;
         }
         world.judge("preference");
-        if (is_new && is_untouched)
-            world.fail("preference", "job " + own->id() + " is planned before job " + job->id() +
-                                         ", whose priority is higher");
+        if (!is_new || !is_untouched) continue;
+        if (may_go_ahead(world, server, order)) return;
+        return world.fail("preference", "job " + own->id() + " is planned before job " + job->id() +
+                                            ", whose priority is higher");
     }
 }
 
-void PlanChecker::review(World& world, const server::ComputePlan& order,
-                         const schema::SchedulerOutput& output) {
-    if (output.evaluation().status() == "failed") return;
+// "Every 2 s one evaluation that has waited for 30 s goes ahead." The server's clock may run fast,
+// or may have been set back since. One that was chosen may still wait for the worker, so only the
+// third one is sure to come 2 s after the first.
+bool PlanChecker::may_go_ahead(World& world, const ServerProcess& server,
+                               const server::ComputePlan& order) {
+    constexpr Duration wait_max = std::chrono::seconds{30}, gap_min = std::chrono::seconds{2};
+    const auto created = applied_at_.lower_bound(order.evaluation->create_index());
+    const Instant since = created != applied_at_.end() ? created->second : world.now();
+    if (std::max(order.wall - WallTime{order.evaluation->create_time()}, world.now() - since) <
+        wait_max)
+        return false;
+    std::vector<Instant>& times = gone_ahead_[server.term()];
+    times.push_back(world.now(server.number()));
+    return (times.size() < 3 || times.back() - times[times.size() - 3] >= gap_min) &&
+           world.excuses("starved-evaluation", since);
+}
+
+std::size_t PlanChecker::review(World& world, const server::ComputePlan& order,
+                                const schema::SchedulerOutput& output, bool is_touched) {
     const auto& reader = world.part<ModelReader>();
-    const model::Fleet fleet = reader.fleet(order.view);
     const model::JobRecords records =
         reader.records(order.view, {order.evaluation->namespace_(), order.evaluation->job_id()});
-    model::PlanCase plan{fleet,      records,
-                         output,     settings_for(order.view, records.job),
-                         order.wall, order.nodes.is_all()};
-    read_changes(world, plan);
+    std::vector<schema::Allocation> placements = placements_in(output.plan());
+    std::vector<Uuid> nodes;
+    for (const schema::Allocation& one : placements) nodes.push_back(state::to_uuid(one.node_id()));
+    const model::Fleet fleet =
+        model::with_job(reader.sampled_fleet(world, order.view, std::move(nodes)), records);
+    model::PlanCase plan{fleet, records, output, settings_for(order.view, records.job), order.wall};
+    if (!order.nodes.is_all()) {
+        plan.is_in_part = [&](const model::Host& host) {
+            return order.nodes.holds(state::to_uuid(host.id()));
+        };
+    }
+    read_changes(world, plan, std::move(placements));
+    const std::size_t work = sample_changes(world, plan, is_touched);
     if (records.job && records.job->all_at_once()) {
         for (const model::Instance& one : plan.placed) plan_sizes_[one->id()] = plan.placed.size();
     }
@@ -171,6 +227,7 @@ void PlanChecker::review(World& world, const server::ComputePlan& order,
             world.fail(plan_checks.at(promise), "job " + order.evaluation->job_id() + ": " +
                                                     violation + records_text(fleet, records));
     }
+    return work;
 }
 
 std::size_t PlanChecker::planned_with(const std::string& allocation) const {

@@ -26,8 +26,11 @@ public:
     [[nodiscard]] std::size_t planned_with(const std::string& allocation) const;
 
 private:
-    void review(World& world, const server::ComputePlan& order,
-                const schema::SchedulerOutput& output);
+    // Returns its work, in the sampler's units.
+    std::size_t review(World& world, const server::ComputePlan& order,
+                       const schema::SchedulerOutput& output, bool is_touched);
+    [[nodiscard]] bool may_go_ahead(World& world, const ServerProcess& server,
+                                    const server::ComputePlan& order);
     void check_turn(World& world, const ServerProcess& server, const server::ComputePlan& order);
 
     std::map<std::pair<std::uint32_t, server::WorkId>, server::ComputePlan> orders_;  // by server
@@ -35,6 +38,7 @@ private:
     std::uint64_t applied_before_step_{};
     std::set<std::string> begun_;                  // the IDs of evaluations
     std::map<std::uint64_t, Instant> applied_at_;  // when a single server reached each index
+    std::map<raft::Term, std::vector<Instant>> gone_ahead_;  // of jobs with higher priority
 };
 
 // Returns the plan's new and changed allocations, with its batches expanded.

@@ -10,6 +10,7 @@
 #include "sim/model/jobs/obligations.hpp"
 #include "sim/model/jobs/serving.hpp"
 #include "sim/model/placement/overlap.hpp"
+#include "sim/scenario/import/imported_state.hpp"
 #include "sim/world/world.hpp"
 
 namespace drover::sim {
@@ -85,6 +86,25 @@ std::vector<std::string> unexplained_work(const state::StateView& view,
     return found;
 }
 
+bool was_unexplained_in_import(const World& world, const state::JobKey& job,
+                               const std::string& work) {
+    const state::StateView& view = world.scenario.cluster.state->view;
+    const model::JobRecords records = world.part<ModelReader>().records(view, job);
+    return records.job && std::ranges::count(unexplained_work(view, records), work) != 0;
+}
+
+void check_serving(World& world, const state::StateView& view, const model::JobRecords& records) {
+    // A stopped job desires no instance, so it is never down.
+    if (records.job->stop()) return;
+    const views::Diagnosis diagnosis = views::diagnose(view, records.job, views::Amounts::none);
+    for (const schema::TaskGroup& group : records.job->task_groups()) {
+        world.judge("serving");
+        const std::string wrong = wrong_count(records, group, diagnosis.groups.at(group.name()));
+        if (!wrong.empty())
+            world.fail("serving", "group " + records.job->id() + "." + group.name() + " " + wrong);
+    }
+}
+
 }  // namespace
 
 void WaitChecker::poll(World& world) {
@@ -92,52 +112,62 @@ void WaitChecker::poll(World& world) {
     if (std::ranges::any_of(world.servers, is_earlier)) has_had_earlier_release_ = true;
     const ServerProcess* const leader = world.now() < next_sample_ ? nullptr : world.leader();
     // The waits are today's reading of the rules, which an earlier leader does not follow.
-    if (leader == nullptr || is_earlier(*leader) || !is_modelled(world, leader->view()) ||
+    if (leader == nullptr || is_earlier(*leader) || !world.scenario.checks.model ||
         !is_idle(world, *leader))
         return;
     next_sample_ = world.now() + wait_sample_interval;
     const state::StateView& view = leader->view();
-    if (std::exchange(listed_index_, view.applied_index()) != view.applied_index())
-        list_unexplained(world, view);
-    for (auto& [work, samples] : unexplained_) {
-        if (++samples > unexplained_samples_max)
-            return world.fail("missing-work", work + " has no wait that explains it");
+    update_unexplained(world, view);
+    for (auto& [job, all] : unexplained_) {
+        for (auto& [work, samples] : all) {
+            if (++samples != unexplained_samples_max + 1) continue;
+            if (is_as_imported(world, view, job) && was_unexplained_in_import(world, job, work)) {
+                world.omit("imported-waits", {0, 1});
+                continue;
+            }
+            return world.fail("missing-work",
+                              "job " + job.id + ": " + work + " has no wait that explains it");
+        }
     }
 }
 
-void WaitChecker::list_unexplained(World& world, const state::StateView& view) {
-    std::map<std::string, int> earlier = std::exchange(unexplained_, {});
-    for (const state::JobPtr& job : view.jobs()) {
-        if (views::is_parent(*job)) continue;
-        const model::JobRecords records =
-            world.part<ModelReader>().records(view, state::key_of(*job));
-        world.judge("missing-work");
-        for (const std::string& work : unexplained_work(view, records)) {
-            const std::string text = "job " + job->id() + ": " + work;
-            unexplained_[text] = earlier[text];
+void WaitChecker::update_unexplained(World& world, const state::StateView& view) {
+    std::map<state::JobKey, Unexplained> earlier;
+    std::set<state::JobKey> open;
+    if (std::exchange(listed_index_, view.applied_index()) != view.applied_index()) {
+        earlier = std::exchange(unexplained_, {});
+        for (const auto& [job, all] : earlier) open.insert(job);
+        std::set<state::JobKey> keys;
+        for (const state::JobPtr& job : view.jobs()) {
+            if (!views::is_parent(*job)) keys.insert(state::key_of(*job));
         }
-        // A stopped job desires no instance, so it is never down.
-        if (job->stop()) continue;
-        const views::Diagnosis diagnosis = views::diagnose(view, job, views::Amounts::none);
-        for (const schema::TaskGroup& group : job->task_groups()) {
-            world.judge("serving");
-            const std::string wrong =
-                wrong_count(records, group, diagnosis.groups.at(group.name()));
-            if (!wrong.empty())
-                return world.fail("serving",
-                                  "group " + job->id() + "." + group.name() + " " + wrong);
-        }
+        rounds_.restart(std::move(keys));
     }
+    rounds_.go_on(world.part<Sampler>(), open, [&](const state::JobKey& key, bool goes_first) {
+        return world.part<ModelReader>().sample(world, "waiting-jobs", goes_first, [&] {
+            const model::JobRecords records = world.part<ModelReader>().records(view, key);
+            world.judge("missing-work");
+            for (const std::string& work : unexplained_work(view, records))
+                unexplained_[key][work] = earlier[key][work];
+            check_serving(world, view, records);
+            return 50 + 30 * records.instances.size();
+        });
+    });
 }
 
 void WaitChecker::agent_step_begins(World& world, const NodeProcess&,
                                     std::span<const client::Input> inputs) {
-    if (world.scenario.large) return;
+    if (!world.scenario.checks.model) return;
+    const auto& sampler = world.part<Sampler>();
     for (const client::Input& input : inputs) {
         const auto* const received = std::get_if<client::ResponseReceived>(&input);
         if (received == nullptr) continue;
         const schema::AllocationList& list = received->response->allocations();
+        Tally::Share share;
         for (const schema::Allocation& row : list.allocations()) {
+            const bool is_judged = !world.scenario.large || sampler.touches_job(row.job_id());
+            ++(is_judged ? share.judged : share.omitted);
+            if (!is_judged) continue;
             const schema::TaskGroup* const group = model::listed_group(list.jobs(), row);
             if (group == nullptr) continue;
             const bool forbids = model::forbids_overlap(*group);
@@ -149,6 +179,7 @@ void WaitChecker::agent_step_begins(World& world, const NodeProcess&,
                 !forbids && (is_extra || model::allows_overlap(*group, list.allow_overlap()));
             rights.forbids_overlap |= forbids;
         }
+        if (!list.allocations().empty()) world.omit("name-waits", share);
         // A list of changes does not name the allocations whose default has been taken back.
         if (list.has_origin() && std::exchange(has_default_, list.allow_overlap()) && !has_default_)
             rights_.clear();

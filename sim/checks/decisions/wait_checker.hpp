@@ -11,6 +11,7 @@
 #include <string>
 
 #include "engine/state/view.hpp"
+#include "sim/checks/sampling/job_rounds.hpp"
 #include "sim/world/observer.hpp"
 
 namespace drover::sim {
@@ -24,7 +25,9 @@ public:
                        std::span<const client::Effect> effects) override;
 
 private:
-    void list_unexplained(World& world, const state::StateView& view);
+    using Unexplained = std::map<std::string, int>;  // work, with the number of samples in a row
+
+    void update_unexplained(World& world, const state::StateView& view);
     void judge_name_wait(World& world, const Uuid& waiter, const Uuid& holder) const;
 
     // How an allocation may use its name, in every version that its node has received.
@@ -33,7 +36,8 @@ private:
     };
 
     std::map<Uuid, NameRights> rights_;
-    std::map<std::string, int> unexplained_;  // with the number of samples in a row
+    std::map<state::JobKey, Unexplained> unexplained_;
+    JobRounds rounds_;
     std::uint64_t listed_index_{};
     Instant next_sample_{};
     bool has_had_earlier_release_{};

@@ -105,7 +105,7 @@ void MachineResources::task_started(World& world, const NodeProcess& node,
     // A node of an imported cluster may have changed since its allocations were placed.
     const auto& imported = world.scenario.cluster.state;
     if (imported && imported->view.allocation(key.allocation)) return;
-    if (of_earlier_release_.contains(key.allocation)) return;
+    if (world.omits("starts-of-releases", of_earlier_release_.contains(key.allocation))) return;
     machine.add(key, process_of(allocation, key.task));
     if (machine.process_count() != node.tasks.running_count()) machine.keep_only_running(node);
     const std::string start = allocation.name() + " starts on " + node.name();

@@ -19,6 +19,7 @@
 #include "sim/checks/placement/stored_job.hpp"
 #include "sim/checks/placement/summaries.hpp"
 #include "sim/model/placement/placer.hpp"
+#include "sim/model/placement/resources.hpp"
 #include "sim/scenario/import/imported_state.hpp"
 #include "sim/world/world.hpp"
 
@@ -57,6 +58,11 @@ std::vector<Uuid> allocations_of(const schema::Entry& entry) {
         ids.push_back(state::to_uuid(one.allocation_id()));
     }
     return ids;
+}
+
+// Its node may have changed since it was placed.
+bool was_imported(const World& world, const state::AllocationRow& row) {
+    return row.body.create_index() <= world.imported_index();
 }
 
 }  // namespace
@@ -117,9 +123,14 @@ void PlacementChecker::check(World& world, const state::StateView& view,
                              std::vector<Uuid> changed) {
     const Checks& checks = world.scenario.checks;
     auto clashes = ledger_.move(view, changed);
+    final_ends_.check(world, view, changed);
     if (const auto& imported = world.scenario.cluster.state) {
         // Nodes may have changed since these allocations were placed.
         const auto is_old = [&](const Uuid& id) { return !!imported->view.allocation(id); };
+        for (const Uuid& id : changed) {
+            if (const auto row = is_old(id) ? view.allocation(id) : nullptr)
+                note_failure(world, row);
+        }
         std::erase_if(changed, is_old);
         std::erase_if(clashes, [&](auto& one) { return is_old(one.holder) && is_old(one.other); });
     }
@@ -127,21 +138,13 @@ void PlacementChecker::check(World& world, const state::StateView& view,
         for (const auto& clash : clashes) check_names(world, view, clash);
     }
     if (checks.double_placement) finished_work_.check(world, view, changed);
-    final_ends_.check(world, view, changed);
     completions_.check(world, view, changed);
     if (checks.double_placement) world.judge("no-double-place", changed.size());
     std::set<Uuid> nodes;
     for (const Uuid& id : changed) {
         const auto row = view.allocation(id);
         if (!row) continue;
-        const bool has_failed = row->client_status == state::ClientStatus::failed;
-        const bool is_new_failure = has_failed && world.part<FailureLog>().note(row);
-        if (runs_on_every_node(*row->job)) {
-            // A restore may revive a failed allocation, which then fails again.
-            const std::pair place{row->job->id(), row->node_id};
-            if (is_new_failure || !row->terminal()) system_failures_.erase(place);
-            if (has_failed) system_failures_.try_emplace(place, world.now());
-        }
+        note_failure(world, row);
         if (row->desired_status == state::DesiredStatus::evict) check_preemption(world, view, *row);
         if (row->terminal()) continue;
         if (checks.double_placement) check_return(world, view, *row);
@@ -158,6 +161,18 @@ void PlacementChecker::check(World& world, const state::StateView& view,
     }
 }
 
+void PlacementChecker::note_failure(World& world, const state::AllocationPtr& row) {
+    const bool has_failed = row->client_status == state::ClientStatus::failed;
+    const bool is_new_failure = has_failed && world.part<FailureLog>().note(row);
+    if (!runs_on_every_node(*row->job)) return;
+    // A restore may revive a failed allocation, which then fails again.
+    const std::pair place{row->job->id(), row->node_id};
+    if (is_new_failure || !row->terminal()) system_failures_.erase(place);
+    // An imported failure may be older than the start of the real agent.
+    if (has_failed && row->body.modify_index() > world.imported_index())
+        system_failures_.try_emplace(place, world.now());
+}
+
 const PlacementChecker::Needed& PlacementChecker::needed(const World& world) {
     if (needed_) return *needed_;
     Needed any;
@@ -165,8 +180,6 @@ const PlacementChecker::Needed& PlacementChecker::needed(const World& world) {
         any.devices = any.devices || load.devices > 0;
         any.cores = any.cores || load.cores > 0;
     }
-    // These two checks know only the simulator's own hardware.
-    if (world.scenario.cluster.state) any.devices = any.cores = false;
     return needed_.emplace(any);
 }
 
@@ -284,6 +297,7 @@ void PlacementChecker::check_devices(World& world, const state::StateView& view,
                 for (const auto& instance : device.device_ids()) {
                     ++given;
                     if (free.erase(device.name() + "/" + instance) == 1) continue;
+                    if (was_imported(world, *row)) continue;
                     world.fail("devices", "allocation " + std::string{row->body.name()} + " has " +
                                               instance + " of node " + id.text() +
                                               ", which is not healthy or held by another");
@@ -294,7 +308,7 @@ void PlacementChecker::check_devices(World& world, const state::StateView& view,
         const schema::Resources sum = resources_asked_by(*row);
         for (const auto& device : sum.devices()) asked += device.count();
         if (asked > 0) world.judge("devices");
-        if (given == asked) continue;
+        if (given == asked || was_imported(world, *row)) continue;
         world.fail("devices", "allocation " + std::string{row->body.name()} + " has " +
                                   std::to_string(given) + " devices instead of " +
                                   std::to_string(asked));
@@ -320,7 +334,7 @@ std::string fault_of_cores(const schema::AllocatedResources& resources,
                 return "core " + std::to_string(core) + ", which is the system's or another's";
             }
             ++given;
-            mhz += found->second->base_speed();
+            mhz += model::speed_of(*found->second);
             used.insert(found->second->node_id());
             free.erase(found);
         }
@@ -331,6 +345,7 @@ std::string fault_of_cores(const schema::AllocatedResources& resources,
         for (const auto& device : task.devices()) {
             for (const std::string& id : device.device_ids()) {
                 // "slot-3": slots are dealt out over the memory nodes in turn.
+                if (!id.starts_with("slot-")) continue;  // a device of an imported node
                 const auto slot = static_cast<std::uint32_t>(std::stoul(id.substr(5)));
                 if (memory_nodes > 0 && !asked.numa().devices().empty())
                     used.insert(slot % memory_nodes);
@@ -354,7 +369,7 @@ void PlacementChecker::check_cores(World& world, const state::StateView& view, c
     const auto& topology = node->node_resources().processors().topology();
     FreeCores free;
     for (const auto& core : topology.cores()) {
-        if (!core.disable()) free[core.id()] = &core;
+        if (model::is_reservable(*node, core)) free[core.id()] = &core;
     }
     for (const auto& row : view.allocations_on(id)) {
         if (row->terminal()) continue;
@@ -362,7 +377,7 @@ void PlacementChecker::check_cores(World& world, const state::StateView& view, c
             fault_of_cores(row->body.allocated_resources(), resources_asked_by(*row),
                            static_cast<std::uint32_t>(topology.nodes_size()), free);
         world.judge("cores");
-        if (fault.empty()) continue;
+        if (fault.empty() || was_imported(world, *row)) continue;
         world.fail("cores", "allocation " + std::string{row->body.name()} + " on node " +
                                 id.text() + " has " + fault);
     }

@@ -53,6 +53,7 @@ private:
     [[nodiscard]] std::vector<Uuid> changed(const state::StateView& view);
     [[nodiscard]] std::vector<Uuid> everything(const state::StateView& view);
     void check(World& world, const state::StateView& view, std::vector<Uuid> changed);
+    void note_failure(World& world, const state::AllocationPtr& row);
     void check_names(World& world, const state::StateView& view,
                      const PlacementLedger::Clash& clash) const;
     static void check_return(World& world, const state::StateView& view,

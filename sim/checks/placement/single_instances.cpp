@@ -91,7 +91,8 @@ void SingleInstances::task_started(World& world, const NodeProcess& node,
                   [&](const Uuid& id) { return id == key.allocation || !runs(world, id); });
     for (const Uuid& other : started) {
         judge(world, {other, key.allocation}, name);
-        if (instances_.at(other).self_stop) overlaps_[{other, key.allocation}] = name;
+        if (instances_.at(other).self_stop || before_rebuild_.contains(other))
+            overlaps_[{other, key.allocation}] = name;
     }
     started.insert(key.allocation);
 }
@@ -104,7 +105,8 @@ bool SingleInstances::runs(const World& world, const Uuid& id) const {
     });
 }
 
-bool SingleInstances::may_run_beside(const World& world, const Uuid& id, const Uuid& other) const {
+bool SingleInstances::may_run_beside(const World& world, const Uuid& id, const Uuid& other,
+                                     const Absences& absences) const {
     const Instance& own = instances_.at(id);
     const Instance& theirs = instances_.at(other);
     const bool is_extra = surges_.contains(id) || (own.is_canary && !own.is_on_every_node);
@@ -114,8 +116,8 @@ bool SingleInstances::may_run_beside(const World& world, const Uuid& id, const U
     if (own.has_earlier_release && own.create_index >= theirs.create_index &&
         !was_promised_by_earlier_releases(world, other))
         return true;
-    const auto absence = absences_.find(id);
-    if (absence == absences_.end() ||
+    const auto absence = absences.find(id);
+    if (absence == absences.end() ||
         theirs.create_index > absence->second.ended_at.value_or(UINT64_MAX))
         return false;
     return !own.self_stop || own.self_stop->is_prevented(world, world.nodes[own.node]);
@@ -123,7 +125,14 @@ bool SingleInstances::may_run_beside(const World& world, const Uuid& id, const U
 
 void SingleInstances::judge(World& world, const Pair& pair, const std::string& name) const {
     const auto& [first, second] = pair;
-    if (may_run_beside(world, first, second) || may_run_beside(world, second, first)) return;
+    if (may_run_beside(world, first, second, absences_) ||
+        may_run_beside(world, second, first, absences_))
+        return;
+    for (const auto& [own, other] : {pair, Pair{second, first}}) {
+        if (may_run_beside(world, own, other, before_rebuild_) &&
+            world.excuses("rebuilt-servers", last_unaware(instances_.at(own).node)))
+            return;
+    }
     const auto place = [&](const Uuid& id) {
         return id.text() + " on " + world.nodes[instances_.at(id).node].name();
     };
@@ -166,8 +175,26 @@ void SingleInstances::note_absence(const World& world, const state::StateView& v
 void SingleInstances::servers_replaced(World& world) {
     nodes_ = {};
     nodes_index_ = earlier_release_until_ = 0;
-    for (const auto& [id, instance] : instances_) absences_[id] = {world.now()};
-    for (const Uuid& id : unstarted_) absences_[id] = {world.now()};
+    for (const auto& [id, instance] : instances_) before_rebuild_[id] = {world.now()};
+    for (const Uuid& id : unstarted_) before_rebuild_[id] = {world.now()};
+    // The new log has other indexes, so an absence that has ended says nothing any more.
+    absences_.clear();
+    unaware_at_.assign(world.nodes.size(), world.now());
+}
+
+// A node learns what the new servers lack only while it runs and they know it as ready.
+void SingleInstances::follow_rebuild(const World& world) {
+    const ServerProcess* const leader = world.leader();
+    for (std::size_t number = 0; number < unaware_at_.size(); ++number) {
+        const NodeProcess& node = world.nodes[number];
+        const state::NodePtr row = leader != nullptr ? leader->view().node(node.id()) : nullptr;
+        if (!row || row->status() != "ready" || !node.agent_runs())
+            unaware_at_[number] = world.now();
+    }
+}
+
+Instant SingleInstances::last_unaware(std::uint32_t node) const {
+    return node < unaware_at_.size() ? unaware_at_[node] : Instant{};
 }
 
 // A plan that was made while the node was away may still replace the allocation a little later.
@@ -178,9 +205,9 @@ void SingleInstances::end_absences(const World& world) {
     const bool is_current = leader->view().applied_index() >= nodes_index_;
     next_review_ = world.now() + settling_time / 6;
     const state::StateView& view = leader->view();
-    for (auto& [id, absence] : absences_) {
+    const auto review = [&](const Uuid& id, Absence& absence) {
         const state::AllocationPtr row = absence.ended_at ? nullptr : view.allocation(id);
-        if (!row || row->terminal()) continue;
+        if (!row || row->terminal()) return;
         const state::NodePtr node = view.node(row->node_id);
         const auto states = row->body.alloc_states();
         const bool is_back = is_current && node && node->status() == "ready" &&
@@ -188,15 +215,22 @@ void SingleInstances::end_absences(const World& world) {
         if (!is_back) absence.last_seen = world.now();
         if (world.now() > absence.last_seen + settling_time)
             absence.ended_at = view.applied_index();
+    };
+    for (Absences* const absences : {&absences_, &before_rebuild_}) {
+        for (auto& [id, absence] : *absences) review(id, absence);
     }
 }
 
-// The excuse of an agent that could not stop its copy runs out while both copies run.
+// The time that an agent has to stop its copy runs out while both copies run.
 void SingleInstances::poll(World& world) {
     std::erase_if(overlaps_, [&](const auto& one) {
         return !runs(world, one.first.first) || !runs(world, one.first.second);
     });
-    for (const auto& [pair, name] : overlaps_) judge(world, pair, name);
+    follow_rebuild(world);
+    for (const auto& [pair, name] : overlaps_) {
+        world.judge("alone");
+        judge(world, pair, name);
+    }
     end_absences(world);
 }
 

@@ -48,12 +48,16 @@ private:
         // Once the allocation is back, it excuses only the replacements up to this index.
         std::optional<std::uint64_t> ended_at{};
     };
+    using Absences = std::map<Uuid, Absence>;
     using Pair = std::pair<Uuid, Uuid>;
 
     void note_absence(const World& world, const state::StateView& view, const Uuid& node);
     void end_absences(const World& world);
+    void follow_rebuild(const World& world);
+    [[nodiscard]] Instant last_unaware(std::uint32_t node) const;
     [[nodiscard]] bool runs(const World& world, const Uuid& id) const;
-    [[nodiscard]] bool may_run_beside(const World& world, const Uuid& id, const Uuid& other) const;
+    [[nodiscard]] bool may_run_beside(const World& world, const Uuid& id, const Uuid& other,
+                                      const Absences& absences) const;
     void judge(World& world, const Pair& pair, const std::string& name) const;
 
     std::map<Uuid, Instance> instances_;
@@ -64,7 +68,9 @@ private:
     std::set<Uuid> surges_;                             // as their nodes received them
     std::set<Uuid> overlapping_;  // a version that their node has received had allow_overlap
     bool has_default_overlap_{};  // at any time
-    std::map<Uuid, Absence> absences_;
+    Absences absences_;
+    Absences before_rebuild_;          // all allocations from before the servers were last replaced
+    std::vector<Instant> unaware_at_;  // when each node last could not learn of that
     std::uint64_t nodes_index_{};
     state::FactsByNode nodes_;  // at that index
     Instant next_review_{};

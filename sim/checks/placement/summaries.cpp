@@ -1,12 +1,15 @@
 #include "sim/checks/placement/summaries.hpp"
 
+#include <map>
 #include <utility>
 
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/schema/objects/csi_rules.hpp"
+#include "engine/state/features.hpp"
 #include "sim/checks/placement/stored_job.hpp"
+#include "sim/scenario/import/imported_state.hpp"
 #include "sim/world/world.hpp"
 
 namespace drover::sim {
@@ -44,6 +47,28 @@ bool keeps_history(const state::AllocationRow& previous, const state::Allocation
     });
 }
 
+bool has_right_summary(const state::StateView& view, const state::JobKey& key) {
+    const state::JobPtr job = view.job(key);
+    if (!job) return true;
+    std::map<state::ClientStatus, std::int32_t> rest;
+    for (const state::AllocationPtr& row : view.allocations_of(key)) {
+        if (row->job->create_index() == job->create_index()) ++rest[row->client_status];
+    }
+    using enum state::ClientStatus;
+    if (const auto summary = view.job_summary(key)) {
+        for (const schema::TaskGroupSummary& group : summary->summary()) {
+            rest[pending] -= group.starting();
+            rest[running] -= group.running();
+            rest[unknown] -= group.unknown();
+            rest[failed] -= group.failed();
+            rest[complete] -= group.complete();
+        }
+    }
+    // The counts of ended allocations outlast their rows.
+    return rest[pending] == 0 && rest[running] == 0 && rest[unknown] == 0 && rest[failed] <= 0 &&
+           rest[complete] <= 0;
+}
+
 }  // namespace
 
 void check_tracker(World& world, const state::StateView& view, const state::AllocationRow& row) {
@@ -57,29 +82,31 @@ void check_tracker(World& world, const state::StateView& view, const state::Allo
                               " and has lost its reschedule attempts");
 }
 
+// In a cluster that has run at an earlier feature level, summaries may still count
+// garbage-collected allocations.
+bool has_exact_summaries(const Scenario& scenario) {
+    const Cluster& cluster = scenario.cluster;
+    return cluster.level == 0 && cluster.release.empty() &&
+           (!cluster.state || cluster.state->view.feature_level() >= state::release_0_5_level);
+}
+
+bool keeps_summary(World& world, const state::StateView& view, const state::JobKey& key) {
+    const bool is_right = has_right_summary(view, key);
+    const auto& imported = world.scenario.cluster.state;
+    return (imported && world.omits("imported-summaries",
+                                    !is_right && !has_right_summary(imported->view, key))) ||
+           is_right;
+}
+
 void check_summaries(World& world) {
     const ServerProcess* const server = world.most_advanced();
-    if (server == nullptr) return;
-    const state::StateView& view = server->view();
-    // In a cluster that has run at an earlier feature level, summaries may still count
-    // garbage-collected allocations.
-    const auto& cluster = world.scenario.cluster;
-    if (cluster.level != 0 || !cluster.release.empty() || cluster.state) return;
-    for (const auto& job : view.jobs()) {
-        const state::JobKey key{job->namespace_(), job->id()};
-        std::int64_t counted = 0, running = 0;
-        if (const auto summary = view.job_summary(key)) {
-            for (const auto& group : summary->summary()) counted += group.running();
-        }
-        for (const auto& row : view.allocations_of(key)) {
-            if (row->body.job_create_index() != job->create_index()) continue;
-            if (row->client_status == state::ClientStatus::running) ++running;
-        }
+    if (server == nullptr || !has_exact_summaries(world.scenario)) return;
+    for (const auto& job : server->view().jobs()) {
+        const state::JobKey key = state::key_of(*job);
         world.judge("summary");
-        if (counted == running) continue;
-        world.fail("summary",
-                   "the summary of job " + job->id() + " counts " + std::to_string(counted) +
-                       " running allocations, but the job has " + std::to_string(running));
+        if (!keeps_summary(world, server->view(), key))
+            world.fail("summary",
+                       "the summary of job " + job->id() + " differs from its allocations");
     }
 }
 

@@ -35,9 +35,47 @@ bool is_told_to_leave(const state::AllocationRow& row) {
 
 class GroupDisruptions {
 public:
-    GroupDisruptions(World& world, const JobChange& change, const schema::TaskGroup& group)
-        : world_{world}, change_{change}, group_{group} {}
+    // With `doubts_reports`, a report between the two states may have shown an instance as down.
+    GroupDisruptions(World& world, const JobChange& change, const schema::TaskGroup& group,
+                     bool doubts_reports)
+        : world_{world}, change_{change}, group_{group}, doubts_reports_{doubts_reports} {
+        for (const state::AllocationPtr& row : change.after.rows) {
+            const auto* const before =
+                row->body.task_group() == group.name() ? change.before.find(row->id) : nullptr;
+            if (before != nullptr && before->body.surge_for().empty() &&
+                (runs_on_every_node(*row->job) || !before->body.deployment_status().canary()))
+                add(*before, *row);
+        }
+    }
 
+    [[nodiscard]] bool stops_any() const { return !stopped_.empty(); }
+
+    [[nodiscard]] std::string violation() {
+        if (stopped_.empty()) return {};
+        std::set<std::string> names;
+        for (const JobSnapshot* const snapshot : {&change_.before, &change_.after}) {
+            for (const auto& row : snapshot->rows) {
+                if (!row->terminal() && row->body.task_group() == group_.name())
+                    names.insert(instance_name(*row));
+            }
+        }
+        for (const std::string& name : unreplaced_) {
+            if (std::ssize(names) < group_.count() && names.insert(name).second) out_.insert(name);
+        }
+        // A decision may not have seen the reports that were on their way through the log.
+        for (const auto* const row : relapsed_) {
+            if (WallTime{row->body.modify_time()} + std::chrono::seconds{10} < ordered_at_)
+                out_.insert(instance_name(*row));
+        }
+        if (std::ssize(out_) <= limit_) return {};
+        std::string text = stopped_ + " is stopped although max_parallel is " +
+                           std::to_string(limit_) + ", and these are out of service:";
+        out_.erase(stopped_);
+        for (const std::string& name : out_) text += " " + name;
+        return text;
+    }
+
+private:
     void add(const state::AllocationRow& before, const state::AllocationRow& after) {
         // One change may hold the end of a restart, the next turn, and then an order to leave.
         const bool may_have_returned = is_told_to_restart(before) && !is_told_to_leave(before) &&
@@ -63,12 +101,12 @@ public:
             return;
         if (is_told_to_restart(after) && is_told_to_leave(after))
             SOMETIMES("checks.restart_and_drain_in_one_change");
-        const auto limit =
-            may_be_reported_down(before, after) ? std::nullopt : limit_of_order(after);
-        if (!limit || std::ranges::count_if(change_.before.rows, [&](const auto& row) {
-                          return !row->terminal() && row->body.name() == after.body.name() &&
-                                 (!runs_on_every_node(*row->job) || row->node_id == after.node_id);
-                      }) > 1)
+        const auto limit = limit_of_order(after);
+        if (!limit || may_be_reported_down(before, after) ||
+            std::ranges::count_if(change_.before.rows, [&](const auto& row) {
+                return !row->terminal() && row->body.name() == after.body.name() &&
+                       (!runs_on_every_node(*row->job) || row->node_id == after.node_id);
+            }) > 1)
             return;
         limit_ = std::max(limit_, *limit);
         out_.insert(stopped_ = instance_name(after));
@@ -76,33 +114,6 @@ public:
             ordered_at_ = WallTime{after.body.modify_time()};
     }
 
-    void judge() {
-        if (stopped_.empty()) return;
-        world_.judge("disruption-budget");
-        std::set<std::string> names;
-        for (const JobSnapshot* const snapshot : {&change_.before, &change_.after}) {
-            for (const auto& row : snapshot->rows) {
-                if (!row->terminal() && row->body.task_group() == group_.name())
-                    names.insert(instance_name(*row));
-            }
-        }
-        for (const std::string& name : unreplaced_) {
-            if (std::ssize(names) < group_.count() && names.insert(name).second) out_.insert(name);
-        }
-        // A decision may not have seen the reports that were on their way through the log.
-        for (const auto* const row : relapsed_) {
-            if (WallTime{row->body.modify_time()} + std::chrono::seconds{10} < ordered_at_)
-                out_.insert(instance_name(*row));
-        }
-        if (std::ssize(out_) <= limit_) return;
-        std::string text = stopped_ + " is stopped although max_parallel is " +
-                           std::to_string(limit_) + ", and these are out of service:";
-        out_.erase(stopped_);
-        for (const std::string& name : out_) text += " " + name;
-        world_.fail("disruption-budget", text);
-    }
-
-private:
     [[nodiscard]] bool serves(const state::AllocationRow& row) const {
         return change_.view.node(row.node_id) &&
                world_.node_with_id(row.node_id).checks.passes(world_, row.id);
@@ -136,8 +147,22 @@ private:
         const bool is_away = status == "down" || status == "disconnected";
         return is_unlisted || is_away || change_.before.failing.contains(before.id) ||
                has_stopped_serving(before) || has_waiting_task(before) || has_waiting_task(after) ||
-               before.body.service_sequence() != after.body.service_sequence() ||
-               before.body.check_results().since() != after.body.check_results().since();
+               may_be_newly_reported_down(before, after);
+    }
+
+    [[nodiscard]] bool may_be_newly_reported_down(const state::AllocationRow& before,
+                                                  const state::AllocationRow& after) const {
+        if (before.body.service_sequence() == after.body.service_sequence() &&
+            before.body.check_results().since() == after.body.check_results().since())
+            return false;
+        const bool is_unlisted =
+            schema::has_native_services(*group_named(*after.job, group_.name())) &&
+            !change_.after.listed.contains(after.id);
+        if (is_unlisted || change_.after.failing.contains(after.id) || has_stopped_serving(after))
+            return true;
+        // If no report has followed the order, the row shows what the servers knew when they gave
+        // it. So it is with a restart that is granted in the entry of the report that asks for it.
+        return doubts_reports_ && after.body.modify_index() != after.body.alloc_modify_index();
     }
 
     // The allocation has an order to go down, or is a replacement that has not come up yet.
@@ -210,6 +235,7 @@ private:
     World& world_;
     const JobChange& change_;
     const schema::TaskGroup& group_;
+    bool doubts_reports_;
     std::set<std::string> out_, unreplaced_;
     std::vector<const state::AllocationRow*> relapsed_;  // see has_stopped_serving()
     WallTime ordered_at_{};                              // of an order that must count those
@@ -221,15 +247,13 @@ private:
 
 void check_disruptions(World& world, const JobChange& change) {
     for (const schema::TaskGroup& group : change.after.job->task_groups()) {
-        GroupDisruptions disruptions{world, change, group};
-        for (const state::AllocationPtr& row : change.after.rows) {
-            const auto* const before =
-                row->body.task_group() == group.name() ? change.before.find(row->id) : nullptr;
-            if (before != nullptr && before->body.surge_for().empty() &&
-                (runs_on_every_node(*row->job) || !before->body.deployment_status().canary()))
-                disruptions.add(*before, *row);
-        }
-        disruptions.judge();
+        GroupDisruptions strict{world, change, group, false};
+        if (strict.stops_any()) world.judge("disruption-budget");
+        const std::string violation = strict.violation();
+        if (violation.empty()) continue;
+        if (!GroupDisruptions{world, change, group, true}.violation().empty() ||
+            !world.excuses("report-overwritten", world.now()))
+            world.fail("disruption-budget", violation);
     }
 }
 

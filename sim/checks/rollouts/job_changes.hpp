@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <set>
 #include <vector>
 
@@ -39,10 +38,8 @@ public:
     void server_stepped(World& world, const ServerProcess& server);
 
 private:
-    std::map<state::JobKey, JobSnapshot> jobs_;
-    std::uint64_t checked_index_{};
+    state::StateView checked_;
     std::uint64_t other_release_index_{};  // an earlier release may have decided entries up to here
-    std::uint32_t level_{};
 };
 
 }  // namespace drover::sim

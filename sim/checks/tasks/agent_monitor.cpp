@@ -1,6 +1,7 @@
 #include "sim/checks/tasks/agent_monitor.hpp"
 
 #include "engine/base/duration.hpp"
+#include "sim/checks/sampling/sampler.hpp"
 #include "sim/checks/tasks/allocation_step.hpp"
 #include "sim/model/tasks/events.hpp"
 #include "sim/model/tasks/obligations.hpp"
@@ -157,9 +158,15 @@ void AgentMonitor::stepped(World& world, const NodeProcess& node,
     }
     for (const schema::Allocation* const row : new_rows_) {
         const Uuid id = state::to_uuid(row->id());
-        if (memory_.allocations.size() >= tracked_allocations_max || !node.progress(id)) continue;
+        if (!node.progress(id)) continue;
+        const bool is_wanted =
+            follows_every_job_ || world.part<Sampler>().touches_job(row->job_id());
+        if (world.omits("tasks",
+                        !is_wanted || memory_.allocations.size() >= tracked_allocations_max))
+            continue;
         const auto job = listed_job(*list_, *row);
         if (!job) continue;
+        world.omit("imported-tasks", {1, 0});
         Tracked& tracked = memory_.allocations[id] = {task_model::placed(*row, job, now_)};
         tracked.allocation.migration.is_local =
             node.progress(state::to_uuid(row->previous_allocation())).has_value();
@@ -172,10 +179,11 @@ void AgentMonitor::stepped(World& world, const NodeProcess& node,
     for (auto next = memory_.allocations.begin(); next != memory_.allocations.end();) {
         auto& [id, tracked] = *next;
         const auto progress = node.progress(id);
-        const bool goes_on =
-            progress && !progress->is_quarantined &&
-            judge_allocation_step(step, id, *progress, tracked.allocation, context) &&
-            !tracked.allocation.is_end_reported;
+        const bool is_there = progress && !progress->is_quarantined;
+        const bool is_followed =
+            is_there && judge_allocation_step(step, id, *progress, tracked.allocation, context);
+        const bool goes_on = is_followed && !tracked.allocation.is_end_reported;
+        if (!goes_on) world.omits("changed-tasks", is_there && !is_followed);
         if (const auto violation = std::exchange(context.violation, {})) {
             fail_allocation(world, check_of_rule.at(static_cast<std::size_t>(violation->rule)),
                             node, id, violation->text);

@@ -15,6 +15,10 @@ class World;
 
 class AgentMonitor {
 public:
+    // Otherwise it follows only the allocations of the jobs that the scenario touches.
+    explicit AgentMonitor(bool follows_every_job) : follows_every_job_{follows_every_job} {}
+
+    [[nodiscard]] bool follows_every_job() const { return follows_every_job_; }
     void step_begins(World& world, const NodeProcess& node, std::span<const client::Input> inputs);
     void stepped(World& world, const NodeProcess& node, std::span<const client::Effect> effects);
 
@@ -51,6 +55,7 @@ private:
     void judge_write(World& world, const NodeProcess& node, const client::WriteState& write);
     void follow_write(const NodeProcess& node, std::span<const client::Effect> effects);
 
+    bool follows_every_job_;
     Memory memory_, writing_, written_;
     Session session_;
     Instant resumed_at_{}, stall_ended_at_{};  // by the true time

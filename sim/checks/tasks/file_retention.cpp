@@ -47,7 +47,10 @@ bool are_data_awaited(const World& world, const Uuid& id) {
 void FileRetention::judge(World& world, const NodeProcess& node, const AgentStep& step, Instant now,
                           Instant connected_since) {
     started_at_ = std::min(started_at_, now);
-    if (step.list != nullptr) take_list(node, *step.list, now);
+    if (step.list != nullptr) {
+        take_list(node, *step.list, now);
+        world.omits("dense-nodes", is_too_dense_);
+    }
     if (is_too_dense_) return;
     bool is_disk_full = false;
     const Match take_input{

@@ -20,12 +20,16 @@ public:
                            std::span<const client::Input> inputs) override;
     void agent_stepped(World& world, const NodeProcess& node,
                        std::span<const client::Effect> effects) override;
+    void machine_changed(World& world, std::uint32_t machine) override;
 
 private:
-    // Returns null if the node's agent is not judged.
-    AgentMonitor* monitor_of(const NodeProcess& node);
+    struct Slot;
 
-    std::vector<AgentMonitor> monitors_;  // by node
+    void choose_nodes(World& world);
+    // Returns null if the node's agent is not judged.
+    AgentMonitor* monitor_of(World& world, const NodeProcess& node);
+
+    std::vector<Slot> monitors_;  // by node
 };
 
 }  // namespace drover::sim

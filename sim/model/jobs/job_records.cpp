@@ -23,6 +23,7 @@ Instances JobRecords::instances_of(const schema::TaskGroup& group) const {
 }
 
 const Instance* JobRecords::find(const std::string& id) const {
+    if (id.empty()) return nullptr;
     for (const Instances* const list : {&instances, &surges}) {
         for (const Instance& one : *list) {
             if (one->id() == id) return &one;
@@ -54,6 +55,17 @@ bool JobRecords::is_halted(const schema::TaskGroup& group) const {
     const schema::DeploymentState* const progress = progress_of(group);
     return deployment_is("paused") || (deployment_is("failed") && !awaits_room()) ||
            deployment_is("pending") || (progress != nullptr && awaits_promotion(*progress));
+}
+
+Fleet with_job(Fleet fleet, const JobRecords& records) {
+    for (const Instances* const list : {&records.instances, &records.surges}) {
+        for (const Instance& one : *list) {
+            const Host* const host = fleet.host_of(one);
+            if (host != nullptr && !host->is_read && one.is_live())
+                fleet.hosts.edit(one->node_id())->live.push_back(one);
+        }
+    }
+    return fleet;
 }
 
 }  // namespace drover::sim::model

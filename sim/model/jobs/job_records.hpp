@@ -48,6 +48,9 @@ struct JobRecords {
     [[nodiscard]] bool is_halted(const schema::TaskGroup& group) const;
 };
 
+// Returns the fleet with the job's live allocations also on the hosts that were not read.
+[[nodiscard]] Fleet with_job(Fleet fleet, const JobRecords& records);
+
 [[nodiscard]] inline bool names_lack_of_room(const schema::Deployment& deployment) {
     return deployment.status_description().contains("goes on when there is room");
 }

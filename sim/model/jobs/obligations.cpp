@@ -295,7 +295,7 @@ Obligations obligations_of(const Fleet& fleet, const JobRecords& records) {
 }
 
 Obligations obligations_of(const Host& host) {
-    if (!host.node->has_drain_strategy()) return {};
+    if (!host.node->has_drain_strategy() || !host.is_read) return {};
     const std::string action = "end the drain of " + host.node->name();
     if (!host.has_stopping && std::ranges::all_of(host.live, leaves_last)) return {{action}};
     const WallTime deadline{host.node->drain_strategy().force_deadline()};

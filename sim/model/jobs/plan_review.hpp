@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -21,18 +23,22 @@ struct PlanCase {
     const schema::SchedulerOutput& output;
     schema::SchedulerConfiguration settings;  // for the job's node pool
     WallTime now;
-    bool sees_all_nodes{};  // a plan that runs beside others gets only a part of them
-    Instances placed{};     // in the order in which the scheduler has placed them
-    Instances updated{};    // as they are after the plan
-    Instances stopped{};    // as they were before it; only live ones
+    // A plan that runs beside others gets only a part of the nodes. Empty means all of them.
+    std::function<bool(const Host&)> is_in_part{};
+    Instances placed{};   // in the order in which the scheduler has placed them
+    Instances updated{};  // as they are after the plan
+    Instances stopped{};  // as they were before it; only live ones
+    // These have the IDs of `stopped`, and of the predecessors of `placed`.
+    std::set<std::string> stopped_ids{}, replaced_ids{};
+    // Of a large plan, only a sample of the changes is judged. The others only take effect.
+    std::set<std::string> unjudged_ids{};
 
-    [[nodiscard]] bool stops(const Instance& one) const {
-        return std::ranges::any_of(stopped,
-                                   [&](const Instance& other) { return other->id() == one->id(); });
-    }
+    [[nodiscard]] bool stops(const Instance& one) const { return stopped_ids.contains(one->id()); }
     [[nodiscard]] bool replaces(const Instance& one) const {
-        return std::ranges::any_of(
-            placed, [&](const Instance& next) { return next->previous_allocation() == one->id(); });
+        return replaced_ids.contains(one->id());
+    }
+    [[nodiscard]] bool judges(const Instance& one) const {
+        return !unjudged_ids.contains(one->id());
     }
 };
 

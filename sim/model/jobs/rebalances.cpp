@@ -18,7 +18,7 @@ double imbalance(const Fleet& fleet, const PlacementRequest& request,
     constexpr double cost_without_share = 1e6;
     auto counts = counts_by(fleet, spread.attribute(), request, false);
     double cost = 0, others = 0, percent_left = 100;
-    for (const auto& [id, host] : fleet.hosts) {
+    for (const Host& host : fleet.hosts) {
         if (!property_of(*host.node, spread.attribute()))
             cost += cost_without_share * count_on(host, request, false);
     }
@@ -53,9 +53,9 @@ Gain gain_between(const Fleet& before, const Fleet& after, const PlacementReques
         }
     }
     double affinity = 0;
-    for (const auto& [id, host] : before.hosts) {
-        const auto arrivals =
-            count_on(after.hosts.at(id), request, false) - count_on(host, request, false);
+    auto later = after.hosts.begin();
+    for (const Host& host : before.hosts) {
+        const auto arrivals = count_on(*later++, request, false) - count_on(host, request, false);
         const auto score = arrivals == 0 ? 0 : affinity_score(*host.node, request);
         if (!score) return {.is_unknown = true};
         affinity += arrivals * *score;
@@ -113,8 +113,8 @@ bool would_help(const RebalanceCase& cluster, std::string_view goal, const Insta
 }
 
 std::string missed_move(const RebalanceCase& cluster, std::string_view goal) {
-    for (const Instance& one : cluster.movable) {
-        for (const auto& [id, host] : cluster.fleet.hosts) {
+    for (const Instance& one : cluster.tried) {
+        for (const Host& host : cluster.fleet.hosts) {
             if (would_help(cluster, goal, one, host) &&
                 fit_of_move(cluster.fleet, one, host).answer == Fit::yes)
                 return "misses the move of " + one.text() + " to " + host.node->name();
@@ -169,15 +169,15 @@ std::string wrong_rebalance(const RebalanceCase& cluster, std::string_view goal,
         const auto one = std::ranges::find_if(cluster.movable, is_it);
         if (one == cluster.movable.end() || std::ranges::any_of(moved, is_it))
             return "moves " + move.name() + ", which must stay";
-        const auto target = fleet.hosts.find(move.to_node_id());
-        if (target == fleet.hosts.end() || move.to_node() != target->second.node->name() ||
+        const Host* const target = fleet.hosts.find(move.to_node_id());
+        if (target == nullptr || move.to_node() != target->node->name() ||
             move.name() + " on " + move.from_node() != one->text() ||
             move.from_node_id() != (*one)->node_id() ||
             move.namespace_() != one->job->namespace_() || move.job_id() != one->job->id() ||
             move.gain().empty() || move.position() != moved.size() + 1)
             return "misdescribes the move of " + one->text();
-        const auto is_other_instance = [&](const auto& host) {
-            return std::ranges::any_of(host.second.live, [&](const Instance& other) {
+        const auto is_other_instance = [&](const Host& host) {
+            return std::ranges::any_of(host.live, [&](const Instance& other) {
                 return is_same_job(*other.job, *one->job) && other->id() != (*one)->id() &&
                        other->task_group() == (*one)->task_group();
             });
@@ -187,8 +187,8 @@ std::string wrong_rebalance(const RebalanceCase& cluster, std::string_view goal,
                          : move.warning().empty() &&
                                std::ranges::none_of(cluster.fleet.hosts, is_other_instance))
             return "does not say whether it takes " + one->text() + " down";
-        Fit fit = fit_of_move(fleet, *one, target->second);
-        fit.need(goal != "empty" || workload_on(cluster.fleet.hosts.at(target->first)) > 0,
+        Fit fit = fit_of_move(fleet, *one, *target);
+        fit.need(goal != "empty" || workload_on(*cluster.fleet.hosts.find(target->id())) > 0,
                  "it is empty");
         if (fit.answer == Fit::no)
             return "moves " + one->text() + " to " + move.to_node() +

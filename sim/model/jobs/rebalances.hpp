@@ -12,6 +12,7 @@ namespace drover::sim::model {
 struct RebalanceCase {
     Fleet fleet;
     Instances movable{};
+    Instances tried{};  // of these, the ones for which the model looks for a missed move
     std::vector<PlacementRequest> blocked{};  // one for each group that waits for capacity
 };
 

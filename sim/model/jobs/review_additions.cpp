@@ -92,6 +92,7 @@ std::string excess_of(const PlanCase& plan, const Instance& next) {
 
 void review_additions(const PlanCase& plan, Findings& findings) {
     for (const Instance& next : plan.placed) {
+        if (!plan.judges(next)) continue;
         if (!next.is_surge()) findings.push_back({Finding::count, excess_of(plan, next)});
         if (next.is_surge() && next->previous_allocation().empty()) continue;
         if (const Instance* const previous = predecessor_of(plan, next))

@@ -23,7 +23,7 @@ std::string wrong_metrics(const PlanCase& plan, const schema::Job& job,
         sum_of(metrics.dimension_exhausted()) != metrics.nodes_exhausted())
         return "does not give each refused node one reason";
     const bool has_classes = std::ranges::none_of(
-        plan.fleet.hosts, [](const auto& one) { return one.second.node->node_class().empty(); });
+        plan.fleet.hosts, [](const Host& one) { return one.node->node_class().empty(); });
     if (has_classes && (sum_of(metrics.class_filtered()) != metrics.nodes_filtered() ||
                         sum_of(metrics.class_exhausted()) != metrics.nodes_exhausted()))
         return "miscounts the classes of the refused nodes";
@@ -172,12 +172,9 @@ void review_explanation(const PlanCase& plan, Findings& findings) {
             {Finding::explanation, violation.empty() ? "" : subject + " " + violation});
     };
     for (const Instance& one : plan.placed) {
+        if (!plan.judges(one)) continue;
         note(one.text(), wrong_metrics(plan, *one.job, one->metrics()));
-        // The target of a move need not be among the best nodes.
-        const Instance* const old =
-            plan.records.find(one.is_surge() ? one->surge_for() : one->previous_allocation());
-        if (old == nullptr || (*old)->desired_transition().move_to() != one->node_id())
-            note(one.text(), wrong_scores(one));
+        note(one.text(), wrong_scores(one));
     }
     for (const auto& failure : evaluation.failed_tg_allocs())
         note("the failure of group " + failure.key(), wrong_failure(plan, failure));
@@ -196,8 +193,8 @@ void review_explanation(const PlanCase& plan, Findings& findings) {
     for (const schema::Evaluation& next : plan.output.created()) {
         note("the " + next.triggered_by() + " evaluation", wrong_follow_up(evaluation, next));
         const auto has_class = [&](const schema::BoolPair& listed) {
-            return std::ranges::any_of(plan.fleet.hosts, [&](const auto& one) {
-                return one.second.node->computed_class() == listed.key();
+            return std::ranges::any_of(plan.fleet.hosts, [&](const Host& one) {
+                return one.node->computed_class() == listed.key();
             });
         };
         note("the blocked evaluation", std::ranges::all_of(next.class_eligibility(), has_class)

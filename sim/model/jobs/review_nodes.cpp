@@ -42,8 +42,7 @@ Host without_priorities_up_to(std::int32_t priority, Host host, const schema::Jo
 
 class Replay {
 public:
-    Replay(const PlanCase& plan, Findings& findings)
-        : plan_{plan}, findings_{findings}, fleet_{plan.fleet} {
+    explicit Replay(const PlanCase& plan) : plan_{plan}, fleet_{plan.fleet} {
         for (const Instance& one : plan.updated) {
             if (one.is("unknown") && one.is_live()) charge(fleet_, one);
         }
@@ -66,15 +65,9 @@ public:
         const Instance* const previous = plan_.records.find(one->previous_allocation());
         if (previous != nullptr && plan_.stops(*previous))
             fleet_.remove((*previous)->node_id(), (*previous)->id());
-        const Host* const host = fleet_.host_of(one);
+        const Host* const host = fleet_.hosts.edit(one->node_id());
         if (host == nullptr) return note(Finding::constraints, one, "is on an unknown node");
-        if (!one->preempted_allocations().empty()) {
-            note(Finding::preemption, one, needless_eviction(one, *host));
-        } else if (!is_per_node(*one.job) &&
-                   (plan_.sees_all_nodes || has_preferences(request_of(one))) &&
-                   !has_absent_rival_) {
-            note(Finding::preference, one, better_node(one, previous, *host));
-        }
+        if (plan_.judges(one)) judge_choice(one, previous, *host);
         // A victim keeps its claims until it has stopped.
         for (const Instance& other : host->live) {
             if (!other.group().volumes().empty() &&
@@ -83,18 +76,37 @@ public:
         }
         for (const std::string& victim : one->preempted_allocations())
             fleet_.remove(one->node_id(), victim);
-        const Fit fit = fits_on(fleet_, *host, request_of(one));
-        note(Finding::constraints, one,
-             fit.answer == Fit::no ? "does not fit: " + fit.obstacle : "");
-        const std::string wrong =
-            wrong_grant(*host, one, plan_.settings.memory_oversubscription_enabled());
-        const bool may_avoid_stopping = wrong == "numa" && host->has_stopping;
-        note(Finding::grant, one,
-             wrong.empty() || may_avoid_stopping ? "" : "gets the wrong " + wrong);
+        if (plan_.judges(one)) judge_fit(one, *host);
         fleet_.add(one);
     }
 
+    [[nodiscard]] const Findings& findings() const { return findings_; }
+
 private:
+    void judge_choice(const Instance& one, const Instance* previous, const Host& host) {
+        if (!one->preempted_allocations().empty()) {
+            note(Finding::preemption, one, needless_eviction(one, host));
+        } else if (!is_per_node(*one.job) && !has_absent_rival_) {
+            note(Finding::preference, one, better_node(one, previous, host));
+        }
+    }
+
+    void judge_fit(const Instance& one, const Host& host) {
+        const Fit fit = fits_on(fleet_, host, request_of(one));
+        note(Finding::constraints, one,
+             fit.answer == Fit::no ? "does not fit: " + fit.obstacle : "");
+        const std::string wrong =
+            wrong_grant(host, one, plan_.settings.memory_oversubscription_enabled());
+        const bool may_avoid_stopping = wrong == "numa" && host.has_stopping;
+        note(Finding::grant, one,
+             wrong.empty() || may_avoid_stopping ? "" : "gets the wrong " + wrong);
+    }
+
+    // A job with preferences must get its best node, whatever part its plan has.
+    [[nodiscard]] bool is_candidate(const Host& host, const PlacementRequest& request) const {
+        return !plan_.is_in_part || has_preferences(request) || plan_.is_in_part(host);
+    }
+
     void note(Finding::Promise promise, const Instance& one, const std::string& violation) {
         findings_.push_back({promise, violation.empty() ? "" : one.text() + " " + violation});
     }
@@ -135,12 +147,13 @@ private:
                          one->surge_for()};
         const Instance* const moved =
             one.is_surge() ? plan_.records.find(one->surge_for()) : previous;
-        if (moved != nullptr && fleet_.hosts.contains((*moved)->desired_transition().move_to())) {
-            const Host& target = fleet_.hosts.at((*moved)->desired_transition().move_to());
-            if (&target == &chosen) return {};
-            if (fits_on(fleet_, target, request).answer == Fit::yes)
-                return "misses the target of its move, " + target.node->name();
-        }
+        const Host* const target = moved != nullptr
+                                       ? fleet_.hosts.find((*moved)->desired_transition().move_to())
+                                       : nullptr;
+        if (target == &chosen) return {};
+        if (target != nullptr && is_candidate(*target, request) &&
+            fits_on(fleet_, *target, request).answer == Fit::yes)
+            return "misses the target of its move, " + target->node->name();
         if (previous != nullptr) {
             if (const Host* const home = sticky_host(request, *previous)) {
                 if (home == &chosen) return {};
@@ -156,20 +169,20 @@ private:
                 rules.failed_nodes.insert(attempt.prev_node_id());
         }
         // Allocations that are still stopping count against a node as long as another one has room.
-        const auto own =
-            chosen.has_stopping ? std::nullopt : score_of(fleet_, chosen, request, rules);
+        const Scorer scorer{fleet_, request, rules};
+        const auto own = chosen.has_stopping ? std::nullopt : scorer.score_of(chosen);
         for (const schema::NodeScoreMeta& shown : one->metrics().score_meta_data()) {
             if (own && shown.node_id() == one->node_id() &&
                 std::abs(shown.norm_score() - *own) > score_tolerance)
                 return "scores " + std::to_string(*own) + ", but shows " +
                        std::to_string(shown.norm_score());
         }
-        for (const auto& [id, host] : fleet_.hosts) {
-            if (!own || &host == &chosen || host.has_stopping ||
-                fits_on(fleet_, host, request).answer != Fit::yes)
+        for (const Host& host : fleet_.hosts) {
+            if (!own || &host == &chosen || !host.is_read || host.has_stopping ||
+                !is_candidate(host, request))
                 continue;
-            const double score = score_of(fleet_, host, request, rules).value_or(*own);
-            if (score > *own + score_tolerance)
+            const double score = scorer.score_of(host).value_or(*own);
+            if (score > *own + score_tolerance && fits_on(fleet_, host, request).answer == Fit::yes)
                 return "scores " + std::to_string(*own) + ", but would score " +
                        std::to_string(score) + " on " + host.node->name();
         }
@@ -187,7 +200,7 @@ private:
     }
 
     const PlanCase& plan_;
-    Findings& findings_;
+    Findings findings_;
     Fleet fleet_;
     bool has_absent_rival_{};  // the plan stops an allocation that may or may not count as present
 };
@@ -200,14 +213,17 @@ Findings replayed(const PlanCase& plan) {
     std::map<std::string, Instances> sequences;
     for (const Instance& one : plan.placed)
         sequences[is_per_node(*one.job) ? one->node_id() : ""].push_back(one);
+    const Replay start{plan};
     Findings all;
     for (auto& [node, sequence] : sequences) {
+        if (std::ranges::none_of(sequence, [&](const Instance& one) { return plan.judges(one); }))
+            continue;
         if (!node.empty()) std::ranges::sort(sequence, {}, by_name);
         Findings findings;
         for (int order = 0; order < orders_max; ++order) {
-            findings.clear();
-            Replay replay{plan, findings};
+            Replay replay = start;
             for (const Instance& one : sequence) replay.place(one);
+            findings = replay.findings();
             const bool holds = std::ranges::all_of(
                 findings, [](const Finding& one) { return one.violation.empty(); });
             if (holds || node.empty() ||
@@ -223,8 +239,11 @@ Findings replayed(const PlanCase& plan) {
 std::string missed_preemption(const PlanCase& plan, const schema::TaskGroup& group) {
     const schema::Job& job = *plan.records.job;
     Fleet fleet = plan.fleet;
-    for (auto& [id, host] : fleet.hosts)
-        host = without_priorities_up_to(job.priority() - preemption_distance, host, job);
+    for (const Host& host : plan.fleet.hosts) {
+        if (!host.live.empty())
+            *fleet.hosts.edit(host.id()) =
+                without_priorities_up_to(job.priority() - preemption_distance, host, job);
+    }
     for (const Instance& one : plan.placed) fleet.add(one);
     JobRecords after = plan.records;
     after.instances.insert(after.instances.end(), plan.placed.begin(), plan.placed.end());
@@ -244,7 +263,7 @@ void review_nodes(const PlanCase& plan, Findings& findings) {
         const Findings own = replayed(plan);
         findings.insert(findings.end(), own.begin(), own.end());
     }
-    if (!plan.sees_all_nodes || !may_preempt(plan) || !plan.stopped.empty() ||
+    if (plan.is_in_part || !may_preempt(plan) || !plan.stopped.empty() ||
         plan.output.plan().has_deployment())
         return;
     for (const auto& failure : plan.output.evaluation().failed_tg_allocs()) {

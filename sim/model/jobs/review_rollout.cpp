@@ -119,6 +119,7 @@ void review_rollout(const PlanCase& plan, Findings& findings) {
                  ? ""
                  : "has the priority of an earlier version");
     for (const Instance& after : plan.updated) {
+        if (!plan.judges(after)) continue;
         const Instance& before = *records.find(after->id());
         if (before.job->version() == after.job->version()) continue;
         note(before.text(), may_stay(plan.fleet, before, *after.job) == Fit::no

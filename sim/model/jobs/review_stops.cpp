@@ -126,12 +126,14 @@ void review_stops(const PlanCase& plan, Findings& findings) {
             {Finding::count,
              lost.contains(one->id()) ? "" : "the plan does not mark " + one.text() + " as lost"});
     }
-    for (const Instance& one : plan.stopped)
+    for (const Instance& one : plan.stopped) {
+        if (!plan.judges(one)) continue;
         findings.push_back(
             {Finding::stop_cause,
              has_cause(plan, one)
                  ? ""
                  : "the plan stops " + one.text() + " without a cause" + stated_reason(plan, one)});
+    }
 }
 
 }  // namespace drover::sim::model

@@ -90,9 +90,11 @@ void review_surges(const PlanCase& plan, Findings& findings) {
         findings.push_back({Finding::surge, violation.empty() ? "" : one.text() + " " + violation});
     };
     for (const Instance& one : plan.placed) {
-        if (one.is_surge()) note(one, wrong_surge(plan, one));
+        if (one.is_surge() && plan.judges(one)) note(one, wrong_surge(plan, one));
     }
-    for (const Instance& one : plan.stopped) note(one, wrong_stop(plan, one));
+    for (const Instance& one : plan.stopped) {
+        if (plan.judges(one)) note(one, wrong_stop(plan, one));
+    }
 }
 
 }  // namespace drover::sim::model

@@ -68,7 +68,8 @@ public:
         for (const Instance& one : all_) newest[one->node_id()] = &one;
         Obligations obligations;
         const PlacementRequest request{job_, group_, instance_name(job_, group_, 0)};
-        for (const auto& [id, host] : fleet_.hosts) {
+        for (const Host& host : fleet_.hosts) {
+            const std::string& id = host.id();
             if (count_on(host, request, false) > 0 ||
                 (newest[id] != nullptr && is_last_on_node(*newest[id])))
                 continue;

@@ -25,21 +25,38 @@ bool takes_work(const schema::Node& node) {
            node.scheduling_eligibility() == "eligible" && !has_full_disk;
 }
 
+std::optional<std::size_t> Hosts::position_of(const std::string& id) const {
+    const auto found = std::ranges::lower_bound(*shared_, id, {}, &Host::id);
+    if (found == shared_->end() || found->id() != id) return std::nullopt;
+    return static_cast<std::size_t>(found - shared_->begin());
+}
+
+const Host* Hosts::find(const std::string& id) const {
+    const auto position = position_of(id);
+    if (!position) return nullptr;
+    const auto edited = edits_.find(*position);
+    return edited != edits_.end() ? &edited->second : &(*shared_)[*position];
+}
+
+Host* Hosts::edit(const std::string& id) {
+    const auto position = position_of(id);
+    if (!position) return nullptr;
+    return &edits_.try_emplace(*position, (*shared_)[*position]).first->second;
+}
+
 const Host* Fleet::host_of(const Instance& instance) const {
-    const auto found = hosts.find(instance->node_id());
-    return found == hosts.end() ? nullptr : &found->second;
+    return hosts.find(instance->node_id());
 }
 
 void Fleet::add(const Instance& instance) {
     charge(*this, instance);
-    if (host_of(instance) != nullptr) hosts.at(instance->node_id()).live.push_back(instance);
+    if (Host* const host = hosts.edit(instance->node_id())) host->live.push_back(instance);
 }
 
 void Fleet::remove(const std::string& node_id, const std::string& allocation_id) {
     note_stop(*this, allocation_id);
-    if (!hosts.contains(node_id)) return;
-    std::erase_if(hosts.at(node_id).live,
-                  [&](const Instance& one) { return one->id() == allocation_id; });
+    if (Host* const host = hosts.edit(node_id))
+        std::erase_if(host->live, [&](const Instance& one) { return one->id() == allocation_id; });
 }
 
 Fleet Fleet::without(const Instance& instance) const {

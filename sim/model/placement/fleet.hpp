@@ -4,8 +4,10 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include <array>
@@ -59,6 +61,58 @@ struct Host {
     bool has_stopping{};  // an allocation was told to stop, and has not ended yet
     std::vector<Shared<schema::HostVolume>> volumes;
     Shared<schema::CsiNode> plugins;  // may be null
+    // In a large cluster, only a sample of the nodes is read. On the others, `live` has only the
+    // allocations of the job in question, and the model does not know what fits.
+    bool is_read{true};
+
+    [[nodiscard]] const std::string& id() const { return node->id(); }
+};
+
+// The hosts in the order of their IDs. Copies share all hosts but those that they have edited,
+// because the model copies the fleet for each change that it tries.
+class Hosts {
+    using Edits = std::map<std::size_t, Host>;  // by position
+
+public:
+    struct Iterator {
+        using value_type = Host;
+        using difference_type = std::ptrdiff_t;
+
+        const Host& operator*() const {
+            return is_edited() ? next_edit->second : (*hosts->shared_)[position];
+        }
+        Iterator& operator++() {
+            if (is_edited()) ++next_edit;
+            ++position;
+            return *this;
+        }
+        Iterator operator++(int) { return std::exchange(*this, ++Iterator{*this}); }
+        bool operator==(const Iterator& other) const { return position == other.position; }
+        [[nodiscard]] bool is_edited() const {
+            return next_edit != hosts->edits_.end() && next_edit->first == position;
+        }
+
+        const Hosts* hosts{};
+        std::size_t position{};
+        Edits::const_iterator next_edit{};
+    };
+
+    // `all` must be sorted by ID.
+    explicit Hosts(std::vector<Host> all = {})
+        : shared_{std::make_shared<std::vector<Host>>(std::move(all))} {}
+
+    [[nodiscard]] Iterator begin() const { return {this, 0, edits_.begin()}; }
+    [[nodiscard]] Iterator end() const { return {this, size(), edits_.end()}; }
+    [[nodiscard]] std::size_t size() const { return shared_->size(); }
+    // These return null for an unknown node. The first edit of a host gives it a new address.
+    [[nodiscard]] const Host* find(const std::string& id) const;
+    Host* edit(const std::string& id);
+
+private:
+    [[nodiscard]] std::optional<std::size_t> position_of(const std::string& id) const;
+
+    Shared<std::vector<Host>> shared_;
+    Edits edits_;
 };
 
 // The CPU and memory of some namespaces, in the whole region or in one node pool.
@@ -82,7 +136,7 @@ struct QuotaClaim {
 using QuotaClaims = std::vector<QuotaClaim>;  // of one job, the oldest first
 
 struct Fleet {
-    std::map<std::string, Host> hosts;  // by the node's ID
+    Hosts hosts;
     std::vector<Shared<schema::HostVolumeClaim>> claims;
     std::vector<Shared<schema::CsiVolume>> csi_volumes;
     std::vector<Shared<schema::CsiAttachment>> attachments;

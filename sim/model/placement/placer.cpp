@@ -77,7 +77,7 @@ std::int32_t count_on(const Host& host, const PlacementRequest& request, bool is
 std::map<std::string, std::int32_t> counts_by(const Fleet& fleet, const std::string& target,
                                               const PlacementRequest& request, bool is_job_wide) {
     std::map<std::string, std::int32_t> counts;
-    for (const auto& [id, host] : fleet.hosts) {
+    for (const Host& host : fleet.hosts) {
         const std::int32_t count = count_on(host, request, is_job_wide);
         if (count == 0) continue;
         if (const Property value = property_of(*host.node, target)) counts[*value] += count;
@@ -109,15 +109,20 @@ Fit fits_on(const Fleet& fleet, const Host& host, const PlacementRequest& reques
         fit.need(task.resources().cores() == 0 || fleet.feature_level >= 2,
                  "cores at feature level 1");
     if (fit.answer == Fit::no) return fit;
-    for (const Fit& more : {is_distinct(fleet, host, request), volumes_fit(fleet, host, request),
-                            resources_fit(host, request.group), quota_fits(fleet, host, request)})
+    if (!host.is_read) return {Fit::unknown, "a node outside the sample"};
+    const auto refuses = [&](const Fit& more) {
         fit.limit(more.answer, more.obstacle);
+        return fit.answer == Fit::no;
+    };
+    if (!refuses(is_distinct(fleet, host, request)) &&
+        !refuses(volumes_fit(fleet, host, request)) && !refuses(resources_fit(host, request.group)))
+        refuses(quota_fits(fleet, host, request));
     return fit;
 }
 
 Fit fits_anywhere(const Fleet& fleet, const PlacementRequest& request) {
     Fit best{Fit::no, "no eligible node"};
-    for (const auto& [id, host] : fleet.hosts) {
+    for (const Host& host : fleet.hosts) {
         if (!takes_work(*host.node)) continue;
         Fit fit = fits_on(fleet, host, request);
         if (fit.answer == Fit::yes) return fit;

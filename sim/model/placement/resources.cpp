@@ -29,8 +29,7 @@ Amounts peak_of(const schema::TaskGroup& group, const schema::Node& node) {
     }
     const auto& cores = node.node_resources().processors().topology().cores();
     for (const schema::Task& task : group.tasks()) {
-        if (!cores.empty())
-            peak.cpu += std::int64_t{task.resources().cores()} * cores[0].base_speed();
+        if (!cores.empty()) peak.cpu += std::int64_t{task.resources().cores()} * speed_of(cores[0]);
     }
     return peak;
 }
@@ -95,7 +94,7 @@ std::map<std::uint32_t, std::int32_t> free_cores(const Host& host) {
     }
     std::map<std::uint32_t, std::int32_t> free;
     for (const schema::Core& core : host.node->node_resources().processors().topology().cores()) {
-        if (!core.disable() && !taken.contains(core.id())) ++free[core.node_id()];
+        if (is_reservable(*host.node, core) && !taken.contains(core.id())) ++free[core.node_id()];
     }
     return free;
 }
@@ -211,6 +210,27 @@ bool is_granted(const schema::Port& asked, const schema::PortMapping& given,
 
 }  // namespace
 
+std::int64_t speed_of(const schema::Core& core) {
+    return core.base_speed() != 0 ? core.base_speed() : core.max_speed();
+}
+
+bool is_reservable(const schema::Node& node, const schema::Core& core) {
+    return !core.disable() &&
+           std::ranges::count(node.node_resources().cpu().reservable_cpu_cores(), core.id()) != 0 &&
+           std::ranges::count(node.reserved_resources().cpu().reserved_cpu_cores(), core.id()) == 0;
+}
+
+bool knows_cpu_load(const Host& host, const schema::TaskGroup& group) {
+    const auto asks_for_cores = [](const schema::TaskGroup& one) {
+        return std::ranges::any_of(one.tasks(),
+                                   [](const auto& task) { return task.resources().cores() > 0; });
+    };
+    const auto& cores = host.node->node_resources().processors().topology().cores();
+    return std::ranges::adjacent_find(cores, std::not_equal_to{}, speed_of) == cores.end() ||
+           (!asks_for_cores(group) &&
+            std::ranges::none_of(host.live, asks_for_cores, &Instance::group));
+}
+
 Amounts capacity_of(const schema::Node& node) {
     const auto& total = node.node_resources();
     const auto& reserved = node.reserved_resources();
@@ -232,7 +252,11 @@ Fit resources_fit(const Host& host, const schema::TaskGroup& group) {
     const Amounts load = load_with(host, group), capacity = capacity_of(*host.node);
     const std::int32_t limit = host.node->node_max_allocs();
     Fit fit;
-    fit.need(load.cpu <= capacity.cpu, "cpu");
+    if (knows_cpu_load(host, group)) {
+        fit.need(load.cpu <= capacity.cpu, "cpu");
+    } else {
+        fit.limit(Fit::unknown, "cores of several speeds");
+    }
     fit.need(load.memory <= capacity.memory, "memory");
     fit.need(load.disk <= capacity.disk, "disk");
     fit.need(limit == 0 || std::ssize(host.live) < limit, "node_max_allocs");

@@ -13,6 +13,11 @@ struct Amounts {
     std::int64_t cpu{}, memory{}, disk{};
 };
 
+[[nodiscard]] std::int64_t speed_of(const schema::Core& core);
+[[nodiscard]] bool is_reservable(const schema::Node& node, const schema::Core& core);
+// The model does not choose cores, so it knows their share of the CPU only if all are equally fast.
+[[nodiscard]] bool knows_cpu_load(const Host& host, const schema::TaskGroup& group);
+
 [[nodiscard]] Amounts capacity_of(const schema::Node& node);
 // Returns what the host's allocations and one more of this group take together.
 [[nodiscard]] Amounts load_with(const Host& host, const schema::TaskGroup& group);

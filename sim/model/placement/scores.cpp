@@ -51,47 +51,23 @@ double target_score(Counts counts, const std::string& value, const schema::Sprea
     return distance(percent, used);
 }
 
-std::optional<double> spread_score(const Fleet& fleet, const Host& host,
-                                   const PlacementRequest& request) {
-    std::map<std::string, const schema::Spread*> spreads;  // the job's block wins over the group's
-    double weights = 0, sum = 0;
-    for (const auto* list : {&request.job.spreads(), &request.group.spreads()}) {
-        for (const schema::Spread& one : *list) {
-            if (spreads.emplace(one.attribute(), &one).second) weights += one.weight();
+// Returns the group's allocations that a spread counts.
+Instances spread_members(const Fleet& fleet, const PlacementRequest& request,
+                         const ScoreRules& rules) {
+    Instances members;
+    std::set<std::string> replaced{rules.surge_for};
+    for (const Host& host : fleet.hosts) {
+        for (const Instance& one : host.live) {
+            if (!is_same_job(*one.job, request.job) || one->task_group() != request.group.name())
+                continue;
+            members.push_back(one);
+            replaced.insert(one->surge_for());
         }
     }
-    for (const auto& [attribute, spread] : spreads) {
-        if (std::ranges::count(spread->spread_target(), 0U, &schema::SpreadTarget::percent) > 0)
-            return std::nullopt;
-        const Property value = property_of(*host.node, attribute);
-        const Counts counts = counts_by(fleet, attribute, request, false);
-        sum += !value ? -1
-               : spread->spread_target().empty()
-                   ? even_score(counts, *value)
-                   : target_score(counts, *value, *spread, request.group.count(),
-                                  spread->weight() / weights);
-    }
-    return sum;
-}
-
-std::optional<double> spread_after_surges(const Fleet& fleet, const Host& host,
-                                          const PlacementRequest& request,
-                                          const std::string& surge_for) {
-    if (request.job.spreads().empty() && request.group.spreads().empty()) return 0;
-    std::set<std::string> replaced{surge_for};
-    for (const auto& [id, one] : fleet.hosts) {
-        for (const Instance& instance : one.live) replaced.insert(instance->surge_for());
-    }
-    Fleet rest = fleet;
-    for (auto& [id, one] : rest.hosts)
-        std::erase_if(one.live, [&](const Instance& old) { return replaced.contains(old->id()); });
-    return spread_score(rest, host, request);
-}
-
-Fleet only_canaries(Fleet fleet) {
-    for (auto& [id, host] : fleet.hosts)
-        std::erase_if(host.live, [](const Instance& one) { return !one.is_canary(); });
-    return fleet;
+    std::erase_if(members, [&](const Instance& one) {
+        return rules.is_canary ? !one.is_canary() : replaced.contains(one->id());
+    });
+    return members;
 }
 
 std::vector<schema::Affinity> affinities_of(const PlacementRequest& request) {
@@ -123,20 +99,52 @@ std::optional<double> affinity_score(const schema::Node& node, const PlacementRe
     return weights > 0 ? matching / weights : 0;
 }
 
-std::optional<double> score_of(const Fleet& fleet, const Host& host,
-                               const PlacementRequest& request, const ScoreRules& rules) {
-    const auto spread = rules.is_canary
-                            ? spread_score(only_canaries(fleet), host, request)
-                            : spread_after_surges(fleet, host, request, rules.surge_for);
-    if (!spread || std::ranges::any_of(request.group.tasks(), prefers_devices)) return std::nullopt;
-    std::vector<double> parts{packing_score(host, request, rules.packs)};
+Scorer::Scorer(const Fleet& fleet, const PlacementRequest& request, const ScoreRules& rules)
+    : request_{request}, rules_{rules} {
+    // The job's block wins over the group's.
+    for (const auto* list : {&request.job.spreads(), &request.group.spreads()}) {
+        for (const schema::Spread& one : *list) {
+            if (spreads_.emplace(one.attribute(), Spread{&one}).second) weights_ += one.weight();
+        }
+    }
+    if (spreads_.empty()) return;
+    for (const Instance& one : spread_members(fleet, request, rules)) {
+        for (auto& [attribute, spread] : spreads_) {
+            if (const Property value = property_of(*fleet.host_of(one)->node, attribute))
+                ++spread.counts[*value];
+        }
+    }
+}
+
+std::optional<double> Scorer::spread_score(const Host& host) const {
+    double sum = 0;
+    for (const auto& [attribute, spread] : spreads_) {
+        const auto& targets = spread.block->spread_target();
+        if (std::ranges::count(targets, 0U, &schema::SpreadTarget::percent) > 0)
+            return std::nullopt;
+        const Property value = property_of(*host.node, attribute);
+        sum += !value ? -1
+               : targets.empty()
+                   ? even_score(spread.counts, *value)
+                   : target_score(spread.counts, *value, *spread.block, request_.group.count(),
+                                  spread.block->weight() / weights_);
+    }
+    return sum;
+}
+
+std::optional<double> Scorer::score_of(const Host& host) const {
+    const auto spread = spread_score(host);
+    if (!spread || !knows_cpu_load(host, request_.group) ||
+        std::ranges::any_of(request_.group.tasks(), prefers_devices))
+        return std::nullopt;
+    std::vector<double> parts{packing_score(host, request_, rules_.packs)};
     if (std::abs(*spread) > 1e-9) parts.push_back(*spread);
-    if (const double siblings = count_on(host, request, false); siblings > 0)
-        parts.push_back(-(siblings + 1) / request.group.count());
-    if (rules.failed_nodes.contains(host.node->id())) parts.push_back(-1);
-    const auto affinity = affinity_score(*host.node, request);
+    if (const double siblings = count_on(host, request_, false); siblings > 0)
+        parts.push_back(-(siblings + 1) / request_.group.count());
+    if (rules_.failed_nodes.contains(host.node->id())) parts.push_back(-1);
+    const auto affinity = affinity_score(*host.node, request_);
     if (!affinity) return std::nullopt;
-    if (!affinities_of(request).empty()) parts.push_back(*affinity);
+    if (!affinities_of(request_).empty()) parts.push_back(*affinity);
     return std::accumulate(parts.begin(), parts.end(), 0.0) / static_cast<double>(parts.size());
 }
 

@@ -2,6 +2,7 @@
 // for an earlier failure, and the `affinity` and `spread` blocks.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -17,11 +18,28 @@ struct ScoreRules {
     std::string surge_for{};             // a spread does not count what a surge will replace
 };
 
-// These return nothing if the job has a preference that the model leaves out.
+// Both scores are absent if the job has a preference that the model leaves out.
 [[nodiscard]] std::optional<double> affinity_score(const schema::Node& node,
                                                    const PlacementRequest& request);
-[[nodiscard]] std::optional<double> score_of(const Fleet& fleet, const Host& host,
-                                             const PlacementRequest& request,
-                                             const ScoreRules& rules);
+
+// Scores the nodes of one fleet for one request. The request and the rules must outlive it.
+class Scorer {
+public:
+    Scorer(const Fleet& fleet, const PlacementRequest& request, const ScoreRules& rules);
+
+    [[nodiscard]] std::optional<double> score_of(const Host& host) const;
+
+private:
+    struct Spread {
+        const schema::Spread* block{};
+        std::map<std::string, std::int32_t> counts{};  // of the group's allocations, by value
+    };
+    [[nodiscard]] std::optional<double> spread_score(const Host& host) const;
+
+    const PlacementRequest& request_;
+    const ScoreRules& rules_;
+    std::map<std::string, Spread> spreads_;  // by attribute
+    double weights_{};
+};
 
 }  // namespace drover::sim::model

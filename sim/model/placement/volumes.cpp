@@ -56,9 +56,9 @@ public:
             const schema::CsiInfo* const plugin =
                 plugin_on(host_, *volume, &schema::CsiInfo::has_node_info);
             const bool can_attach =
-                !volume->needs_attach() || std::ranges::any_of(fleet_.hosts, [&](const auto& one) {
-                    return one.second.node->status() == "ready" &&
-                           plugin_on(one.second, *volume, &schema::CsiInfo::has_controller_info);
+                !volume->needs_attach() || std::ranges::any_of(fleet_.hosts, [&](const Host& one) {
+                    return one.node->status() == "ready" &&
+                           plugin_on(one, *volume, &schema::CsiInfo::has_controller_info);
                 });
             if (plugin == nullptr || !has_capability(*volume, request_)) return Fit::no;
             const std::int64_t limit = plugin->node_info().max_volumes();
@@ -120,13 +120,14 @@ private:
                 return claim.usage().access_mode() != mode;
             });
             if (has_other_mode || mode == "single-node-multi-writer" ||
-                !fleet_.hosts.contains(one->node_id()))
+                fleet_.hosts.find(one->node_id()) == nullptr)
                 return true;
         }
-        for (const auto& [id, host] : fleet_.hosts) {
+        for (const Host& host : fleet_.hosts) {
+            if (!host.is_read) return true;
             const bool is_shared = mode == "multi-node-multi-writer" ||
                                    mode == "multi-node-reader-only" ||
-                                   (mode == "single-node-multi-writer" && id == host_.node->id());
+                                   (mode == "single-node-multi-writer" && host.id() == host_.id());
             for (const Instance& other : host.live) {
                 for (const schema::VolumeRequest& theirs : other.group().volumes()) {
                     if (source_of(theirs, other->name()) == source_ &&

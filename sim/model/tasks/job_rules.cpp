@@ -1,27 +1,14 @@
 #include "sim/model/tasks/job_rules.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <sstream>
 
+#include "sim/model/cron.hpp"
+
 namespace drover::sim::task_model {
-namespace {
 
 using namespace std::chrono_literals;
-
-std::optional<Duration> time_to_next(const std::string& cron, WallTime wall) {
-    std::istringstream fields{cron};
-    int minute = 0, hour = 0;
-    if (!(fields >> minute) || fields.peek() != ' ') return std::nullopt;
-    const bool is_daily = (fields >> std::ws).peek() != '*' && fields >> hour;
-    std::string rest;
-    std::getline(fields, rest);
-    std::erase(rest, ' ');  // an end may have only two fields, and a start may have a year
-    if (rest.find_first_not_of('*') != std::string::npos || rest.size() > 5) return std::nullopt;
-    const Duration period = is_daily ? 24h : 1h;
-    return period - (Duration{wall.value()} - hour * 1h - minute * 1min) % period;
-}
-
-}  // namespace
 
 bool runs_to_completion(const schema::Job& job, const schema::Task& task) {
     return is_main(task) ? is_batch(job) : !is_sidecar(task);
@@ -43,8 +30,14 @@ Duration stop_on_client_after(const schema::TaskGroup& group) {
 
 std::optional<bool> is_outside_schedule(const schema::Task& task, WallTime wall) {
     if (!task.has_schedule()) return false;
-    const auto start = time_to_next(task.schedule().cron().start(), wall);
-    const auto end = time_to_next(task.schedule().cron().end(), wall);
+    const auto& times = task.schedule().cron();
+    if (!times.timezone().empty() && times.timezone() != "UTC") return std::nullopt;
+    const model::Cron starts{times.start()};
+    std::istringstream fields{times.end()};
+    // "`end` may be just "MINUTE HOUR", which ends each start at the next such time."
+    if (std::distance(std::istream_iterator<std::string>{fields}, {}) == 2)
+        return starts.last_until(wall) < model::Cron{times.end() + " * * *"}.last_until(wall);
+    const auto start = starts.first_after(wall), end = model::Cron{times.end()}.first_after(wall);
     return start && end ? std::optional{*start <= *end} : std::nullopt;
 }
 

@@ -29,7 +29,7 @@ namespace drover::sim::task_model {
 [[nodiscard]] Duration kill_timeout(const schema::Task& task);
 // Returns zero if the group has no such limit.
 [[nodiscard]] Duration stop_on_client_after(const schema::TaskGroup& group);
-// Returns nullopt unless the schedule names one minute of each hour or of each day.
+// Returns nullopt if the time zone is not UTC, or if no start or no end is left.
 [[nodiscard]] std::optional<bool> is_outside_schedule(const schema::Task& task, WallTime wall);
 
 }  // namespace drover::sim::task_model

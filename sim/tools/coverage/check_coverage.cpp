@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "engine/base/duration.hpp"
+#include "engine/base/strings.hpp"
 
 namespace drover::sim {
 namespace {
@@ -68,6 +69,37 @@ schema::JsonValue checks_as_json(const Tally& tally) {
             Object{{"judged", check.cases}, {"excused", check.excused}, {"excuses", excuses}});
     }
     return checks;
+}
+
+std::string omissions_as_text(const Tally& tally) {
+    std::ostringstream text;
+    for (const Omission& omission : all_omissions()) {
+        const auto [judged, omitted] = tally.share(omission);
+        if (omitted == 0) continue;
+        text << (judged == 0 ? "off: " : "sampled: ")
+             << joined(split<std::string>(omission.checks, ' '), ", ") << "\n  " << omitted
+             << " of " << judged + omitted << " " << omission.cases << " not judged. "
+             << omission.reason << "\n";
+    }
+    return text.str();
+}
+
+schema::JsonValue omissions_as_json(const Tally& tally) {
+    schema::JsonValue::Array all;
+    for (const Omission& omission : all_omissions()) {
+        const auto [judged, omitted] = tally.share(omission);
+        if (omitted == 0) continue;
+        const auto checks = split<std::string>(omission.checks, ' ');
+        all.emplace_back(schema::JsonValue::Object{
+            {"name", std::string{omission.name}},
+            {"status", std::string{judged == 0 ? "off" : "sampled"}},
+            {"checks", schema::JsonValue::Array(checks.begin(), checks.end())},
+            {"cases", std::string{omission.cases}},
+            {"judged", judged},
+            {"not_judged", omitted},
+            {"reason", std::string{omission.reason}}});
+    }
+    return all;
 }
 
 }  // namespace drover::sim

@@ -1,4 +1,5 @@
-// Reports how many cases each check has judged, and how many of them its excuses have let pass.
+// Reports how many cases each check has judged, how many of them its excuses have let pass,
+// and which cases it has left out.
 #pragma once
 
 #include <string>
@@ -10,5 +11,9 @@ namespace drover::sim {
 
 [[nodiscard]] std::string checks_as_text(const Tally& tally);
 [[nodiscard]] schema::JsonValue checks_as_json(const Tally& tally);
+
+// Both name the checks that were sampled or off. They are empty if every case was judged.
+[[nodiscard]] std::string omissions_as_text(const Tally& tally);
+[[nodiscard]] schema::JsonValue omissions_as_json(const Tally& tally);
 
 }  // namespace drover::sim

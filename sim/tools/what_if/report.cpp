@@ -177,6 +177,7 @@ std::string what_if_text(const std::vector<WhatIfOutcome>& outcomes) {
         effects += escaped_for_terminal(one.subject + ": " + one.text) + "\n";
     return text + "What if " + escaped_for_terminal(worst.change) + "?\n\n" + effects +
            (effects.empty() ? "" : "\n") + jobs_table(worst) + findings_text(worst) +
+           "\nChecks: the model of the manual is off; sim run judges the engine's decisions" +
            "\nSeeds: " + to_string(worst.seeds) +
            "\nQuorum: " + (worst.keeps_quorum() ? "kept" : "lost") + ", with " +
            to_string(worst.servers_left) + " of " + views::counted(worst.servers, "server") +
@@ -222,6 +223,7 @@ std::string what_if_json(const std::vector<WhatIfOutcome>& outcomes) {
         JsonValue::Object{{"survives", outcomes.front().survives()},
                           {"verdict", verdict_word(outcomes.front().verdict())},
                           {"worst", outcomes.front().change},
+                          {"model_checks", "off"},
                           {"cases", std::move(cases)}},
         true);
 }

@@ -356,7 +356,7 @@ Result<void> run_seed(const WhatIf& what_if, unsigned seed, std::span<CaseResult
     Scenario scenario;
     start_from(scenario, what_if.state);
     Checks& checks = scenario.checks;
-    checks.raft = checks.digest = checks.capacity = checks.constraints = false;
+    checks.raft = checks.digest = checks.capacity = checks.constraints = checks.model = false;
     Background background{0};
     World world = make_world(scenario, seed, Trace{nullptr}, background,
                              [](Parts& parts) { parts.add(Instances{}); });

@@ -52,7 +52,12 @@ TEST(TaskModel, a_schedule_includes_its_start_but_not_its_end) {
     EXPECT_EQ(is_outside_schedule(task, midnight + 8h + 30min), false);
     EXPECT_EQ(is_outside_schedule(task, midnight + 17h), true);
     task.mutable_schedule()->mutable_cron()->set_end("0 17 * * mon");
-    EXPECT_EQ(is_outside_schedule(task, midnight), std::nullopt);
+    EXPECT_EQ(is_outside_schedule(task, midnight), true);
+    // That midnight begins a Saturday, and an end without a start means nothing.
+    task.mutable_schedule()->mutable_cron()->set_start("30 8 * * mon-fri");
+    task.mutable_schedule()->mutable_cron()->set_end("0 17");
+    EXPECT_EQ(is_outside_schedule(task, midnight + -12h), false);
+    EXPECT_EQ(is_outside_schedule(task, midnight + 12h), true);
 }
 
 }  // namespace
