@@ -39,9 +39,9 @@ struct Commit {
     // Returns how far the clocks can have been off.
     [[nodiscard]] Duration clock_error() const {
         Duration error{};
-        for (const Hardware& one : world.hardware)
-            error += one.clock.stepped_back() +
-                     std::chrono::abs(one.clock.wall(world.now()) - world.wall());
+        for (Endpoint machine = 0; machine < world.hardware.size(); ++machine)
+            error += world.hardware[machine].clock.stepped_back() +
+                     std::chrono::abs(world.wall(machine) - world.wall());
         return error;
     }
     // The time has come. A date that lies over a minute ahead may be from a wrong clock, and a

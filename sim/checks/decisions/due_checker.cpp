@@ -208,7 +208,7 @@ void DueChecker::note_clock_steps(const World& world) {
     clock_offsets_.resize(world.servers.size());
     for (Endpoint server = 0; server < world.servers.size(); ++server) {
         const Duration offset =
-            world.wall(server) - first_wall_time - world.now(server).time_since_epoch();
+            (world.wall(server) - world.wall()) - (world.now(server) - world.now());
         if (std::exchange(clock_offsets_[server], offset) != offset)
             clock_stepped_at_ = world.now();
     }

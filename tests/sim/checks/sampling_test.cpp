@@ -1,6 +1,7 @@
 // The model judges large and imported clusters, and a result names what it has left out.
 #include <gtest/gtest.h>
 
+#include "sim/checks/decisions/commit.hpp"
 #include "sim/scenario/import/imported_state.hpp"
 #include "sim/tools/coverage/check_coverage.hpp"
 #include "tests/sim/scenario/import/snapshots.hpp"
@@ -40,6 +41,20 @@ TEST(Sampling, an_imported_cluster_is_judged) {
     expect_judged_decisions(tally);
     EXPECT_EQ(tally.share(omission_named("plans")).omitted, 0U);
     EXPECT_EQ(tally.share(omission_named("imported-tasks")).omitted, 11U);
+}
+
+// An import begins at the time of its snapshot, which is no step of a clock.
+TEST(Sampling, an_import_has_no_excuse_for_late_work) {
+    const Scenario scenario = scenario_with("cluster: {state: x}\n" + short_chaos,
+                                            import_state(parse_backup(shop_snapshot()).value()));
+    const auto expect_exact_clocks = [](World& world) {
+        const state::StateView& view = world.most_advanced()->view();
+        const schema::Entry entry;
+        const state::Changes changes;
+        EXPECT_EQ((Commit{world, entry, view, view, {}, 0, {}, {}, {}, changes}.clock_error()),
+                  Duration{});
+    };
+    EXPECT_EQ(run(scenario, 1, RunOptions{.at_end = expect_exact_clocks}).verdict, Class::pass);
 }
 
 TEST(Sampling, a_bulk_load_is_sampled_but_a_small_job_beside_it_is_judged) {
