@@ -362,6 +362,18 @@ Result<Draft> draft_node_eligibility(const DraftContext& context) {
     return Draft{sealed(std::move(entry))};
 }
 
+// A request that changes nothing writes no entry, so it must not overtake one that is in flight.
+std::optional<std::uint64_t> scheduling_state(const state::StateView& view,
+                                              const schema::Request& request) {
+    const state::NodePtr node = view.node(state::to_uuid(
+        request.has_update_node_drain() ? request.update_node_drain().node_id()
+                                        : request.update_node_eligibility().node_id()));
+    if (!node) return std::nullopt;
+    return node->has_drain_strategy() ? 2 : node->scheduling_eligibility() == "eligible" ? 1 : 0;
+}
+
+constexpr SettledView settled_scheduling{scheduling_state, "the node is being changed; try again"};
+
 }  // namespace
 
 std::span<const Write> node_writes() {
@@ -375,12 +387,12 @@ std::span<const Write> node_writes() {
               [](const AppliedWrite& written) {
                   fill_node_response(written, written.entry.change_node_status().evaluations());
               }},
-        Write{schema::Request::kUpdateNodeEligibility, AppliedView{}, draft_node_eligibility,
+        Write{schema::Request::kUpdateNodeEligibility, settled_scheduling, draft_node_eligibility,
               [](const AppliedWrite& written) {
                   fill_node_response(written,
                                      written.entry.change_node_eligibility().evaluations());
               }},
-        Write{schema::Request::kUpdateNodeDrain, AppliedView{}, draft_node_drain,
+        Write{schema::Request::kUpdateNodeDrain, settled_scheduling, draft_node_drain,
               [](const AppliedWrite& written) {
                   fill_node_response(written, written.entry.change_node_drain().evaluations());
               }},
