@@ -12,6 +12,7 @@ namespace {
 
 constexpr Duration patience = std::chrono::seconds{10};
 constexpr Duration retry = std::chrono::milliseconds{500};
+constexpr Duration registration_time = std::chrono::minutes{5};
 
 }  // namespace
 
@@ -55,6 +56,12 @@ void Drains::answered(World& world, std::uint32_t node, std::uint64_t number,
     if (succeeded) {
         world.marks.add(asked->second.wish.drains ? MarkName{"node.drained"}
                                                   : MarkName{"node.undrained"});
+        asked_.erase(asked);
+        return;
+    }
+    // A node may still register. One that was purged, or belongs to other servers, never does.
+    if (answer.response && static_cast<Errc>(answer.response->failure().code()) == Errc::not_found &&
+        ++asked->second.times_not_found * retry > registration_time) {
         asked_.erase(asked);
         return;
     }

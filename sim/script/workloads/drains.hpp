@@ -33,6 +33,7 @@ private:
     struct Asked {
         DrainWish wish;
         std::uint64_t number{};
+        int times_not_found{};
     };
     void ask(World& world, std::uint32_t node, std::uint64_t number);
     void answered(World& world, std::uint32_t node, std::uint64_t number, const Answer& answer);
