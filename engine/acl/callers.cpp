@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/fault_site.hpp"
 #include "engine/policy/limits.hpp"
 #include "engine/schema/request.pb.h"
 
@@ -135,7 +136,7 @@ Result<CallerPtr> Callers::with_permissions(Caller caller, const state::StateVie
 
     const std::uint64_t index = view.table_index(state::Table::acl_policies);
     if (std::exchange(policies_index_, index) != index || merged_.size() >= merged_max ||
-        merged_bytes_ > merged_bytes_max) {
+        merged_bytes_ > merged_bytes_max || is_forced(FaultSite::acl_forgets)) {
         merged_.clear();
         merged_bytes_ = 0;
     }

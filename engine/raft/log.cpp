@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/fault_site.hpp"
 #include "engine/base/sometimes.hpp"
 
 namespace drover::raft {
@@ -153,6 +154,7 @@ std::vector<Entry> Log::take_committed(bool before_durable, std::uint64_t bytes_
     if (!has_committed(before_durable, bytes_max)) return {};
     const std::uint64_t room = bytes_max - std::min(bytes_max, applying_bytes_);
     auto entries = slice(next(applying_), applicable_end(before_durable), room);
+    if (entries.size() > 1 && is_forced(FaultSite::apply_cut)) entries.resize(1);
     for (const auto& entry : entries) applying_bytes_ += entry.size_bytes();
     applying_ = entries.back().index;
     return entries;

@@ -2,6 +2,7 @@
 // that opens its term.
 #include <utility>
 
+#include "engine/base/fault_site.hpp"
 #include "engine/base/sometimes.hpp"
 #include "engine/raft/raft.hpp"
 
@@ -13,7 +14,8 @@ Result<Receipt> Raft::append_own(EntryKind kind, Payload data) {
     // Whatever its size, something is always let in, and what is empty always.
     const std::uint64_t size = entry.size_bytes();
     if (leader.uncommitted_bytes > 0 && size > 0 &&
-        leader.uncommitted_bytes + size > config_.max_uncommitted_bytes) {
+        (leader.uncommitted_bytes + size > config_.max_uncommitted_bytes ||
+         is_forced(FaultSite::proposal_refused))) {
         return fail(Errc::overloaded, std::to_string(leader.uncommitted_bytes) +
                                           " bytes of proposals wait to be committed: try again "
                                           "later");

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/fault_site.hpp"
 #include "engine/base/sometimes.hpp"
 #include "engine/raft/raft.hpp"
 
@@ -14,7 +15,8 @@ Result<void> Raft::read_index(Instant now, std::uint64_t context) {
     if (violation_) return fail(Errc::no_leader, "this server has stopped");
     now_ = now;
     if (const auto* leader = leadership()) {
-        if (leader->pending_reads >= config_.max_pending_reads) {
+        if (leader->pending_reads >= config_.max_pending_reads ||
+            is_forced(FaultSite::read_refused)) {
             return fail(Errc::overloaded, std::to_string(leader->pending_reads) +
                                               " reads wait for a quorum: try again later");
         }
@@ -30,7 +32,7 @@ void Raft::on(Instant, const Message& message, const MsgReadIndex& body) {
     const auto* leader = leadership();
     // One too many is dropped, like a lost message: its asker will ask again.
     if (leader == nullptr || leader->pending_reads >= config_.max_pending_reads) return;
-    ask_read({message.from, body.context});
+    if (!is_forced(FaultSite::read_refused)) ask_read({message.from, body.context});
 }
 
 void Raft::on(Instant, const Message&, const MsgReadIndexResp& body) {

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/fault_site.hpp"
 #include "engine/base/sometimes.hpp"
 #include "engine/raft/raft.hpp"
 
@@ -68,6 +69,7 @@ bool Raft::maybe_send_append(RaftId to, bool send_if_empty) {
     // filled it was lost, nothing else would ever find out.
     if (progress.state != ProgressState::replicate || !progress.inflights.full()) {
         append.entries = log_.slice(progress.next, log_.last_index(), config_.max_message_bytes);
+        if (append.entries.size() > 1 && is_forced(FaultSite::append_cut)) append.entries.resize(1);
     }
     if (append.entries.empty() && !send_if_empty) return false;
     std::uint64_t size = 0;

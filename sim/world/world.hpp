@@ -21,6 +21,7 @@
 #include "sim/world/kernel/background.hpp"
 #include "sim/world/kernel/coverage.hpp"
 #include "sim/world/kernel/event_queue.hpp"
+#include "sim/world/kernel/fault_sites.hpp"
 #include "sim/world/kernel/marks.hpp"
 #include "sim/world/kernel/trace.hpp"
 #include "sim/world/network/connections.hpp"
@@ -101,6 +102,7 @@ public:
     // Runs the next event.
     void advance() {
         now_ = queue_.next_at();
+        const ArmedSites armed{fault_sites.armed_at(now_, root_)};
         queue_.run_next(*this);
     }
 
@@ -170,6 +172,7 @@ public:
     Census census;
     Network network;
     MessageFilters filters;
+    FaultSites fault_sites;
     std::vector<Hardware> hardware;  // by endpoint
     ExternalServices external;
     Requests requests;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/fault_site.hpp"
 #include "engine/base/sometimes.hpp"
 #include "engine/client/instants.hpp"
 #include "engine/schema/wire/decoding.hpp"
@@ -193,6 +194,7 @@ void ReportBatch::advance(Post& post, Turn& turn) {
         if (flight.reports.size() >= std::max(turn.config.report_batch_max, 1U)) break;
         const Slot& slot = slots_.at(id);
         if (!goes_now(slot, turn)) continue;
+        if (!flight.reports.empty() && is_forced(FaultSite::report_cut)) break;
         const auto& latest = slot.latest;
         auto& report = *request.mutable_update_allocations()->add_allocations();
         ENSURE(schema::parse_repairing(latest->bytes, report));

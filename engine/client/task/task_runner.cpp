@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/base/fault_site.hpp"
 #include "engine/base/sometimes.hpp"
 #include "engine/client/instants.hpp"
 #include "engine/client/records/records.hpp"
@@ -532,7 +533,8 @@ void TaskRunner::advance(bool admitted, const Assignment& assignment, Turn& turn
         if (turn.journal.is_durable(announcing->write)) {
             // Who must wait looks again whenever a write is answered: each start ends in one. The
             // cleanup of the previous attempt would kill the new processes.
-            if (destroy_attempt(turn) && turn.starting_bytes < starting_bytes_max)
+            if (destroy_attempt(turn) && turn.starting_bytes < starting_bytes_max &&
+                (turn.starting_bytes == 0 || !is_forced(FaultSite::start_deferred)))
                 start(assignment, turn);
         } else if (turn.journal.failure()) {
             fail_setup(

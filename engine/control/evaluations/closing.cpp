@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "engine/base/fault_site.hpp"
 #include "engine/control/evaluations/broker.hpp"
 #include "engine/schema/job.pb.h"
 
@@ -57,7 +58,8 @@ public:
 
 private:
     schema::Evaluation& add() {
-        if (body_ == nullptr || body_->evaluations_size() >= evaluations_max) {
+        if (body_ == nullptr || body_->evaluations_size() >= evaluations_max ||
+            is_forced(FaultSite::closing_cut)) {
             entries_.push_back(new_entry(mint_));
             body_ = entries_.back()->mutable_upsert_evaluations();
         }

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/fault_site.hpp"
 #include "engine/schema/entry.pb.h"
 
 namespace drover::control {
@@ -81,7 +82,9 @@ void Future::look_at(Pending& pending) {
     seamless_ = seamless_ && pending.index == ahead_->applied_index() + 1;
     state::ApplyResult result = ahead_->apply(pending.index, *pending.entry);
     if (!seamless_ || result.outcome != state::Applied::done) return;
-    if (!is_large(*pending.entry)) return;
+    if (!is_large(*pending.entry) &&
+        !(pending.entry->has_apply_plan() && is_forced(FaultSite::plan_foreseen)))
+        return;
     pending.foreseen = Foreseen{ahead_->view(), std::move(result)};
 }
 

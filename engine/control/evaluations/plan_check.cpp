@@ -2,9 +2,11 @@
 #include "engine/control/evaluations/plan_check.hpp"
 
 #include <algorithm>
+#include <optional>
 #include <set>
 #include <utility>
 
+#include "engine/base/fault_site.hpp"
 #include "engine/base/sometimes.hpp"
 #include "engine/control/evaluations/quota_check.hpp"
 #include "engine/control/evaluations/removal_check.hpp"
@@ -154,6 +156,19 @@ void keep_status(const state::StateView& view, schema::Plan& plan) {
     plan.mutable_deployment()->set_status_description(stored->status_description());
 }
 
+std::optional<Uuid> first_node_with_new_work(const state::StateView& view,
+                                             const schema::Plan& plan) {
+    for (const schema::PlacementBatch& batch : plan.placement_batches()) {
+        if (!batch.nodes().empty()) return state::to_uuid(batch.nodes(0).id());
+    }
+    for (const schema::NodeAllocations& group : plan.placements()) {
+        for (const schema::Allocation& one : group.allocations()) {
+            if (!view.allocation(state::to_uuid(one.id()))) return state::to_uuid(group.node_id());
+        }
+    }
+    return std::nullopt;
+}
+
 bool no_allocations(const Groups& groups) {
     return std::all_of(groups.begin(), groups.end(),
                        [](const auto& group) { return group.allocations().empty(); });
@@ -163,7 +178,8 @@ bool no_allocations(const Groups& groups) {
 
 CheckedPlan check_plan(const state::StateView& view, schema::Plan plan, std::uint64_t planned_at) {
     CheckedPlan checked;
-    if (refers_to_removed(view, plan)) {
+    if (refers_to_removed(view, plan) ||
+        (!changes_nothing(plan) && is_forced(FaultSite::plan_overtaken))) {
         checked.overtaken = true;
         return checked;
     }
@@ -177,6 +193,12 @@ CheckedPlan check_plan(const state::StateView& view, schema::Plan plan, std::uin
     for (auto& [node, reason] : scheduler::refusals(view, plan)) {
         refused.insert(node);
         checked.refusals.push_back({node, std::move(reason)});
+    }
+    if (refused.empty() && !changes_nothing(plan) && is_forced(FaultSite::plan_rejected)) {
+        if (const auto node = first_node_with_new_work(view, plan)) {
+            refused.insert(*node);
+            checked.refusals.push_back({*node, "node is not eligible"});
+        }
     }
     if ((checked.overtaken || !refused.empty()) && plan.all_at_once()) {
         plan.clear_stops();

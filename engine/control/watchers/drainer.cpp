@@ -5,6 +5,7 @@
 #include <span>
 #include <utility>
 
+#include "engine/base/fault_site.hpp"
 #include "engine/base/saturating.hpp"
 #include "engine/base/sometimes.hpp"
 #include "engine/control/watchers/node_changes.hpp"
@@ -125,7 +126,8 @@ std::vector<EntryPtr> transitions(const state::StateView& view, const DrainRound
     std::vector<EntryPtr> entries;
     std::span<const DrainRound::Mark> rest{round.marks};
     while (!rest.empty()) {
-        const std::size_t count = std::min(rest.size(), marks_max);
+        const bool is_cut = rest.size() > 1 && is_forced(FaultSite::drain_cut);
+        const std::size_t count = is_cut ? 1 : std::min(rest.size(), marks_max);
         entries.push_back(transition(view, rest.first(count), mint));
         rest = rest.subspan(count);
     }

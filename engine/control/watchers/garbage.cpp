@@ -9,6 +9,7 @@
 #include <tuple>
 #include <utility>
 
+#include "engine/base/fault_site.hpp"
 #include "engine/base/saturating.hpp"
 #include "engine/base/sometimes.hpp"
 #include "engine/scheduler/reconcile/changes.hpp"
@@ -354,8 +355,8 @@ void GarbageCollector::refused(const Uuid& request, Instant now) {
 EntryPtr GarbageCollector::work(const state::StateView& view, Moment moment, Prng& prng) {
     if (in_flight_ || moment.now < next_look_) return nullptr;
     schema::Reaping reaping;
-    collect_garbage(view, everything_ ? GarbageAges{} : ages_, moment.wall, rows_in_look, walk_,
-                    reaping);
+    collect_garbage(view, everything_ ? GarbageAges{} : ages_, moment.wall,
+                    is_forced(FaultSite::collection_cut) ? 1 : rows_in_look, walk_, reaping);
     next_look_ = moment.now + pause;
     if (walk_.stage == GarbageWalk::Stage::over) {
         walk_ = {};

@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "engine/base/fault_site.hpp"
 #include "engine/jobspec/bounds.hpp"
 #include "engine/scheduler/placement/failed_plan.hpp"
 #include "engine/scheduler/placement/plan_memory.hpp"
@@ -129,6 +130,7 @@ std::shared_ptr<const schema::SchedulerOutput> Planner::compute(const ComputePla
     inputs.annotate = plan.evaluation->annotate_plan();
     scheduler::take_configuration(inputs, plan.view, *plan.evaluation);
     scheduler::PlanMemory& memory = plan.nodes.is_all() ? *all_nodes_ : *some_nodes_;
+    if (is_forced(FaultSite::scheduler_forgets)) memory = {};
     return std::make_shared<const schema::SchedulerOutput>(
         scheduler::plan(plan.view, *plan.evaluation, inputs, memory));
 }

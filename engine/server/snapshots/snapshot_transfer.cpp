@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/fault_site.hpp"
 #include "engine/base/sometimes.hpp"
 #include "engine/storage/bytes.hpp"
 
@@ -113,7 +114,8 @@ std::uint64_t SnapshotReceiving::take(const SnapshotPart& part) {
     if (part.offset < held || part.bytes.size() > part.size - part.offset) return held;
     if (part.offset > held) {
         SOMETIMES("server.snapshot_part_early");
-        if (held_->ahead.size() < parts_ahead_max) held_->ahead.emplace(part.offset, part.bytes);
+        if (held_->ahead.size() < parts_ahead_max && !is_forced(FaultSite::snapshot_part_dropped))
+            held_->ahead.emplace(part.offset, part.bytes);
         return held;
     }
     append(*held_, part.bytes.view());

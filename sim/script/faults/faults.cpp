@@ -307,6 +307,7 @@ void Faults::heal(World& world) {
     over_ = true;
     world.network.heal();
     world.filters.heal(world);
+    world.fault_sites.heal();
     world.part<MachineFaults>().heal(world);
     world.part<DiskFaults>().heal(world);
     world.external.heal(world.now());

@@ -9,7 +9,7 @@ namespace drover::sim {
 using VerbGroup = std::span<const Verb>();
 VerbGroup process_verbs, host_verbs, link_verbs, upgrade_verbs, scheduling_verbs, job_verbs,
     cluster_verbs, recovery_verbs, disk_error_verbs, secret_verbs, clock_verbs, exit_verbs,
-    disk_damage_verbs, message_verbs;
+    disk_damage_verbs, message_verbs, site_verbs;
 
 VerbTable all_verbs() {
     static const std::vector<const Verb*> table = [] {
@@ -18,7 +18,7 @@ VerbTable all_verbs() {
         for (VerbGroup* const group :
              {process_verbs, host_verbs, link_verbs, upgrade_verbs, scheduling_verbs, job_verbs,
               cluster_verbs, recovery_verbs, disk_error_verbs, secret_verbs, clock_verbs,
-              exit_verbs, disk_damage_verbs, message_verbs}) {
+              exit_verbs, disk_damage_verbs, message_verbs, site_verbs}) {
             for (const Verb& verb : group()) verbs.push_back(&verb);
         }
         return verbs;

@@ -8,6 +8,7 @@
 
 #include "engine/base/time.hpp"
 #include "sim/world/kernel/background.hpp"
+#include "sim/world/kernel/fault_sites.hpp"
 
 namespace drover::sim {
 
@@ -48,10 +49,11 @@ public:
     // One that does. Until end_step() the engine takes nothing in.
     void begin_step(Background& background, Instant now, WallTime wall, std::vector<Input> inputs) {
         in_step_ = true;
-        work_ =
-            background.begin([held = held_.get(), now, wall, inputs = std::move(inputs)]() mutable {
-                held->engine.step(now, wall, std::move(inputs), held->effects);
-            });
+        work_ = background.begin([held = held_.get(), now, wall, inputs = std::move(inputs),
+                                  sites = ArmedSites::of_thread()]() mutable {
+            const ArmedSites armed{sites};
+            held->engine.step(now, wall, std::move(inputs), held->effects);
+        });
     }
     [[nodiscard]] bool in_step() const { return in_step_; }
     std::vector<Effect> end_step() {
