@@ -25,6 +25,10 @@ struct Arguments {
     std::string from, to, like, keep;  // of upgrade-proof and downtime; `keep` also of --real
     unsigned threads{std::max(1U, std::thread::hardware_concurrency())};
     Question question;
+    struct Hunt {
+        std::string time, cpu, corpus{"hunt-corpus"}, failures{"hunt-failures"};
+        unsigned failures_max{3};
+    } hunt;
     std::string health_file;
     std::vector<std::string> kept_meta;
     std::string timeline, key_file, step;

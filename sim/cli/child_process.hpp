@@ -2,13 +2,42 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
+#include <vector>
 
 #include "engine/base/result.hpp"
 #include "engine/base/time.hpp"
 #include "sim/run/run.hpp"
 
 namespace drover::sim {
+
+// Runs several computations at once. The caller must have no other threads.
+class ChildProcesses {
+public:
+    struct Ended {
+        std::uint64_t tag{};
+        Result<std::string> output;  // as in_child_process() returns it
+        Duration cpu{};
+    };
+
+    ChildProcesses() = default;
+    ChildProcesses(const ChildProcesses&) = delete;
+    ChildProcesses& operator=(const ChildProcesses&) = delete;
+    ~ChildProcesses();  // kills the children that still run
+
+    void start(std::uint64_t tag, Duration limit, const std::function<std::string()>& compute);
+    // Returns nothing if no child has ended within the timeout, or if a signal has arrived.
+    [[nodiscard]] std::optional<Ended> wait(Duration timeout);
+    [[nodiscard]] std::size_t size() const { return children_.size(); }
+
+private:
+    struct Child {
+        Ended so_far;
+        int process{}, pipe{};
+    };
+    std::vector<Child> children_;
+};
 
 // Returns what `compute` returns. If the child dies, the error holds what it has printed, and has
 // the code timed_out if its time was up. The caller must have no other threads.

@@ -113,7 +113,35 @@ inline void describe_explanations(CLI::App& app, Arguments& arguments) {
     state.add_flag("--json", arguments.json, "print JSON");
 }
 
+inline void describe_hunt(CLI::App& app, Arguments& arguments) {
+    auto& hunt = *app.add_subcommand(
+        "hunt", "Search for failures by mutating the scenarios that reach new coverage");
+    hunt.add_option("FILE", arguments.files, "scenario files (format sim/1) to start from")
+        ->required();
+    hunt.add_option("--for", arguments.hunt.time,
+                    "stop after this time (default: 10m, or no limit with --cpu or --max)");
+    hunt.add_option("--cpu", arguments.hunt.cpu, "stop after this CPU time, over all runs");
+    hunt.add_option("--max", arguments.most, "stop after this many runs")
+        ->check(CLI::Range(1, 1'000'000'000).description(""));
+    hunt.add_option("--failures", arguments.hunt.failures_max,
+                    "stop after this many different failures (default: 3)")
+        ->check(CLI::Range(1, 1000));
+    hunt.add_option("--corpus", arguments.hunt.corpus,
+                    "the directory that keeps scenarios for the next hunt (default: hunt-corpus)");
+    hunt.add_option("-o,--output", arguments.hunt.failures,
+                    "the directory for the failing scenarios (default: hunt-failures)");
+    hunt.add_option("--shrink", arguments.limit,
+                    "the time for shrinking each failure, or 0 to keep it whole (default: 1m)");
+    hunt.add_option("--seed", arguments.seed, "the seed of the search (default: a random one)");
+    hunt.add_flag("-v,--verbose", arguments.verbose, "also list the probes that were not reached");
+    hunt.add_flag("--json", arguments.json, "print JSON");
+    describe_threads(hunt, arguments);
+    describe_engines(hunt, arguments);
+    hunt.footer(exit_codes_text());
+}
+
 inline void describe_searches(CLI::App& app, Arguments& arguments) {
+    describe_hunt(app, arguments);
     auto& points = describe_single_run(app, arguments, "crash-points",
                                        "Repeat a run with a crash at every write and every send");
     points.add_option("--max", arguments.most, "try only this many, evenly spread (default: all)");

@@ -10,6 +10,7 @@ namespace drover::sim {
 [[nodiscard]] int downtime_command(const Arguments& arguments);
 [[nodiscard]] int expand_command(const Arguments& arguments);
 [[nodiscard]] int explore_command(const Arguments& arguments);
+[[nodiscard]] int hunt_command(const Arguments& arguments);
 [[nodiscard]] int import_command(const Arguments& arguments);
 [[nodiscard]] int prove_upgrade(const Arguments& arguments);
 [[nodiscard]] int real_check_command(const Arguments& arguments);

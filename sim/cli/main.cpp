@@ -230,6 +230,7 @@ int main_(int argc, char** argv) {
     if (app.got_subcommand("downtime")) return downtime_command(arguments);
     if (app.got_subcommand("expand")) return expand_command(arguments);
     if (app.got_subcommand("explore")) return explore_command(arguments);
+    if (app.got_subcommand("hunt")) return hunt_command(arguments);
     if (app.got_subcommand("shrink")) return shrink_command(arguments);
     if (app.got_subcommand("state")) return state_command(arguments);
     if (app.got_subcommand("timeline")) return timeline_command(arguments);

@@ -24,12 +24,12 @@ std::optional<SeedRange> bounded(const SeedRange& range) {
     return std::nullopt;
 }
 
+}  // namespace
+
 void print_warnings(const Scenario& scenario) {
     for (const std::string& warning : scenario.warnings)
         std::cerr << scenario.file << ": warning: " << escaped_for_terminal(warning) << "\n";
 }
-
-}  // namespace
 
 int exit_code(Class verdict) {
     const auto found = std::ranges::find(exit_codes, std::optional{verdict}, &ExitCode::verdict);

@@ -19,6 +19,7 @@ namespace drover::sim {
 [[nodiscard]] std::string hex(std::uint64_t hash);
 [[nodiscard]] std::string seed_text(SeedRange seeds);
 
+void print_warnings(const Scenario& scenario);
 [[nodiscard]] std::optional<std::vector<Scenario>> read_all(const std::vector<std::string>& files);
 // Returns false if the engine of a release that the scenarios name is missing.
 [[nodiscard]] bool find_releases(const std::vector<Scenario>& scenarios);

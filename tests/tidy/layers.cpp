@@ -57,7 +57,8 @@ const std::map<std::string, std::string>& layers_by_parent() {
         {"io/os/", "processes > files > ."},
         {"sim/", "cli > tools > run > checks > script > world > scenario model"},
         {"sim/tools/",
-         "what_if upgrade_plan replay real explore > upgrade_proof shrink timeline crash_points "
+         "what_if upgrade_plan replay real explore hunt > upgrade_proof shrink timeline "
+         "crash_points "
          "coverage > downtime"},
         {"sim/run/", ". > regions > narration"},
         {"sim/script/", "verbs > faults > workloads draw"},

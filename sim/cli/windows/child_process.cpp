@@ -6,13 +6,26 @@
 
 namespace drover::sim {
 
-Result<std::string> in_child_process(Duration /*limit*/,
-                                     const std::function<std::string()>& compute) {
+ChildProcesses::~ChildProcesses() = default;
+
+void ChildProcesses::start(std::uint64_t tag, Duration /*limit*/,
+                           const std::function<std::string()>& compute) {
+    const auto began = std::chrono::steady_clock::now();
+    Ended ended{tag, std::string{}, {}};
     try {
-        return compute();
+        ended.output = compute();
     } catch (const std::exception& error) {
-        return fail(Errc::internal, error.what());
+        ended.output = fail(Errc::internal, error.what());
     }
+    ended.cpu = std::chrono::steady_clock::now() - began;
+    children_.push_back({std::move(ended), 0, 0});
+}
+
+std::optional<ChildProcesses::Ended> ChildProcesses::wait(Duration /*timeout*/) {
+    if (children_.empty()) return std::nullopt;
+    Ended ended = std::move(children_.front().so_far);
+    children_.erase(children_.begin());
+    return ended;
 }
 
 Result<RunReport> run_in_child(const std::string& /*name*/, Duration limit,

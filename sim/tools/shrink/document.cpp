@@ -56,6 +56,16 @@ Document* Document::find(std::string_view name) {
     return found == children.end() ? nullptr : &*found;
 }
 
+const Document* Document::find(std::string_view name) const {
+    const auto found = std::ranges::find(children, name, &Document::key);
+    return found == children.end() ? nullptr : &*found;
+}
+
+std::string_view Document::text(std::string_view name) const {
+    const Document* const found = find(name);
+    return found == nullptr ? std::string_view{} : found->value;
+}
+
 Document& Document::at(const std::string& name, Kind kind_if_new) {
     if (Document* const found = find(name)) return *found;
     children.push_back({kind_if_new, name});

@@ -18,6 +18,9 @@ struct Document {
 
     // Returns null if the map has no such key.
     [[nodiscard]] Document* find(std::string_view name);
+    [[nodiscard]] const Document* find(std::string_view name) const;
+    // Returns the scalar under a key, or an empty text.
+    [[nodiscard]] std::string_view text(std::string_view name) const;
     // Returns the value of a key, and adds the key if it is missing.
     Document& at(const std::string& name, Kind kind_if_new = Kind::scalar);
     void erase(std::string_view name);

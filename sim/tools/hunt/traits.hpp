@@ -1,0 +1,20 @@
+// Reads from a scenario the traits by which the swarm of everything chooses steps, so that its
+// patterns also fit scenarios that it has not drawn.
+#pragma once
+
+#include <vector>
+
+#include "sim/scenario/scenario.hpp"
+#include "sim/script/draw/sections.hpp"
+
+namespace drover::sim {
+
+struct ScenarioTraits {
+    DrawnCluster cluster;
+    // The jobs that a drawn step may name. If there is none, the scenario takes no drawn step.
+    std::vector<DrawnJob> jobs;
+};
+
+[[nodiscard]] ScenarioTraits traits_of(const Scenario& scenario);
+
+}  // namespace drover::sim
