@@ -32,6 +32,11 @@ timeline:
   - {at: 1s, do: force, site: acl-forgets, for: 40s}
   - {at: 5s, do: crash, target: follower, restart: 25s}
   - {at: 10s, do: register-job, job: web}
+  - {at: 15s, do: pause, target: leader, for: 500ms}
+  - {at: 15100ms, do: scale-job, job: web, count: 6}
+  - {at: 15100ms, do: scale-job, job: web, count: 6}
+  - {at: 15100ms, do: scale-job, job: web, count: 6}
+  - {at: 15100ms, do: scale-job, job: web, count: 6}
   - {at: 20s, do: drain, target: node(1), deadline: 0s, for: 5s}
   - {at: 28s, do: drain, target: node(2), deadline: 0s, for: 5s}
   - {at: 35s, do: collect-garbage}
