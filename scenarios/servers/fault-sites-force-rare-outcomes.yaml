@@ -25,7 +25,7 @@ timeline:
   - {at: 1s, do: force, site: apply-cut, for: 40s}
   - {at: 1s, do: force, site: report-cut, for: 40s}
   - {at: 1s, do: force, site: closing-cut, p: 100%, for: 40s}
-  - {at: 1s, do: force, site: drain-cut, for: 40s}
+  - {at: 1s, do: force, site: drain-cut, p: 100%, for: 40s}
   - {at: 1s, do: force, site: collection-cut, for: 40s}
   - {at: 1s, do: force, site: scheduler-forgets, for: 40s}
   - {at: 1s, do: force, site: plan-foreseen, for: 40s}

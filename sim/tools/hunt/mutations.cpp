@@ -269,7 +269,7 @@ private:
 }  // namespace
 
 Document mutate(const MutationInputs& inputs, Prng& prng) {
-    if (!inputs.parent.scenario.regions) return Mutator{inputs, prng}.result();
+    if (!inputs.parent.traits.is_fixed) return Mutator{inputs, prng}.result();
     Document same = inputs.parent.document;
     same.at("seed").value = std::to_string(any_seed(prng));
     return same;

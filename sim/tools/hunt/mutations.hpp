@@ -26,7 +26,7 @@ struct MutationInputs {
 // Returns a seed that is short enough to type.
 [[nodiscard]] inline std::uint64_t any_seed(Prng& prng) { return prng.between(1, 1'000'000'000); }
 
-// A scenario with regions gets only a new seed. One that takes no drawn steps gets a family of
+// A fixed scenario gets only a new seed. One that takes no drawn steps gets a family of
 // random faults.
 [[nodiscard]] Document mutate(const MutationInputs& inputs, Prng& prng);
 

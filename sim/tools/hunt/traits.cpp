@@ -17,6 +17,11 @@ void add_trait(Traits& traits, std::string_view name, bool holds) {
     if (holds) traits.emplace(name);
 }
 
+bool has_verb(const Scenario& scenario, std::string_view name) {
+    return std::ranges::any_of(scenario.timeline,
+                               [&](const Step& step) { return step.verb->form.name == name; });
+}
+
 DrawnCluster cluster_traits(const Scenario& scenario) {
     const Cluster& spec = scenario.cluster;
     DrawnCluster cluster;
@@ -28,10 +33,6 @@ DrawnCluster cluster_traits(const Scenario& scenario) {
         if (scenario.releases().contains(std::string{one.release}))
             cluster.level = std::min(cluster.level, one.level);
     }
-    const auto has_verb = [&](std::string_view name) {
-        return std::ranges::any_of(scenario.timeline,
-                                   [&](const Step& step) { return step.verb->form.name == name; });
-    };
     const bool is_current = cluster.level == state::newest_level;
     Traits& traits = cluster.traits;
     for (const ClientLoad& client : scenario.clients) traits.insert(client.kind);
@@ -40,9 +41,10 @@ DrawnCluster cluster_traits(const Scenario& scenario) {
     add_trait(traits, "current", is_current);
     add_trait(traits, "acl", spec.knobs.acl.value_or(false));
     add_trait(traits, "slow plans", scenario.world.plan.high >= std::chrono::seconds{1});
-    add_trait(traits, "spare server", has_verb("remove-server"));
-    add_trait(traits, "quotas", is_current && has_verb("set-quota"));
-    add_trait(traits, "restores", has_step(scenario, Impact::restore));
+    add_trait(traits, "spare server", has_verb(scenario, "remove-server"));
+    add_trait(traits, "quotas", is_current && has_verb(scenario, "set-quota"));
+    add_trait(traits, "restores", has_verb(scenario, "restore-snapshot"));
+    add_trait(traits, "import", has_verb(scenario, "import-cluster"));
     return cluster;
 }
 
@@ -52,6 +54,9 @@ void add_group_traits(Traits& traits, const schema::TaskGroup& group) {
     add_trait(traits, "migrating", group.ephemeral_disk().migrate());
     add_trait(traits, "disconnect", group.disconnect().lost_after() > 0);
     add_trait(traits, "stops alone", group.disconnect().stop_on_client_after() > 0);
+    add_trait(traits, "pinned", group.migrate().has_rebalance() && !group.migrate().rebalance());
+    add_trait(traits, "slow reschedule",
+              Duration{group.reschedule_policy().delay()} >= std::chrono::minutes{1});
     add_trait(traits, "run limit", group.max_run_duration() > 0);
     for (const schema::Task& task : group.tasks()) {
         if (task.has_lifecycle()) traits.insert(task.lifecycle().hook());
@@ -95,8 +100,9 @@ bool forbids_steps(const JobLoad& load) {
 }  // namespace
 
 ScenarioTraits traits_of(const Scenario& scenario) {
-    ScenarioTraits traits{cluster_traits(scenario), {}};
-    if (scenario.regions || scenario.swarm.enabled || traits.cluster.nodes == 0 ||
+    ScenarioTraits traits{
+        cluster_traits(scenario), {}, scenario.regions || has_verb(scenario, "replace-servers")};
+    if (traits.is_fixed || scenario.swarm.enabled || traits.cluster.nodes == 0 ||
         std::ranges::any_of(scenario.jobs, forbids_steps))
         return traits;
     for (const JobLoad& load : scenario.jobs) {
