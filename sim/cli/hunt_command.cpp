@@ -40,6 +40,23 @@ extern "C" void interrupt_hunt(int signal) {
     std::signal(signal, SIG_DFL);
 }
 
+std::string omissions_line(const Tally& tally) {
+    std::string line;
+    for (const Omission& omission : all_omissions()) {
+        const auto [judged, omitted] = tally.share(omission);
+        line += std::to_string(judged) + " " + std::to_string(omitted) + " ";
+    }
+    return line + "\n";
+}
+
+void add_omissions(Tally& tally, const std::string& line) {
+    std::istringstream numbers{line};
+    for (const Omission& omission : all_omissions()) {
+        Tally::Share share;
+        if (numbers >> share.judged >> share.omitted) tally.count(omission, share);
+    }
+}
+
 // Runs in the child. An empty text means that the candidate is invalid.
 std::string run_candidate(const Search& search, const Candidate& candidate, Duration limit) {
     auto file = search.read(candidate.source, candidate.scenario);
@@ -50,7 +67,8 @@ std::string run_candidate(const Search& search, const Candidate& candidate, Dura
     // A drawn step may ask what a real job does not allow, such as more writers for its volume.
     if (candidate.origin == Candidate::Origin::mutation && covered.report.check == "workload")
         return {};
-    return outcome_text(covered.report) + '\0' + features_text(covered.features);
+    return outcome_text(covered.report) + '\0' + omissions_line(covered.report.coverage.checks) +
+           features_text(covered.features);
 }
 
 class Hunt {
@@ -159,8 +177,11 @@ private:
         report_.mutations += candidate.origin == Candidate::Origin::mutation ? 1 : 0;
         report_.replays += candidate.origin == Candidate::Origin::replay ? 1 : 0;
         // One run need not show all that its file asks for.
-        if (outcome.verdict == Class::pass || outcome.verdict == Class::vacuous)
-            return keep(candidate, ended.cpu, parse_features(ended.output->substr(end + 1)));
+        if (outcome.verdict == Class::pass || outcome.verdict == Class::vacuous) {
+            const std::size_t line_end = ended.output->find('\n', end);
+            add_omissions(report_.checks, ended.output->substr(end + 1, line_end - end));
+            return keep(candidate, ended.cpu, parse_features(ended.output->substr(line_end + 1)));
+        }
         return keep(candidate, ended.cpu, {}).and_then([&] {
             return note_failure(candidate, outcome);
         });
@@ -226,16 +247,16 @@ private:
             if (scenario.swarm.draw.empty() && slowest_[source] == Duration{}) ++never_run;
         }
         if (never_run > 0 && report_.runs > 0 && report_.failures.empty())
-            report_.not_judged.push_back(std::to_string(never_run) +
-                                         " of the files did not run; raise the limit");
+            report_.gaps.push_back(std::to_string(never_run) +
+                                   " of the files did not run; raise the limit");
         const auto has_conditions = [](const ScenarioFile& file) {
             const Checks& checks = file.scenario.checks;
             return !checks.always.empty() || !checks.eventually.empty() || checks.imported_tasks;
         };
         if (report_.mutations > 0 && std::ranges::any_of(sources_, has_conditions))
-            report_.not_judged.push_back(
-                "a file's own conditions in the " + std::to_string(report_.mutations) +
-                " mutated runs, whose further faults may rightly break them");
+            report_.gaps.push_back("a file's own conditions in the " +
+                                   std::to_string(report_.mutations) +
+                                   " mutated runs, whose further faults may rightly break them");
     }
 
     const Arguments& arguments_;

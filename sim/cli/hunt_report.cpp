@@ -7,6 +7,7 @@
 #include "engine/views/causes/words.hpp"
 #include "sim/cli/shared.hpp"
 #include "sim/scenario/vocabulary.hpp"
+#include "sim/tools/coverage/check_coverage.hpp"
 
 namespace drover::sim {
 namespace {
@@ -31,7 +32,7 @@ std::string totals_text(const HuntReport& report, const Corpus& corpus) {
 }
 
 std::vector<std::string> gaps_of(const HuntReport& report) {
-    std::vector<std::string> gaps = report.not_judged;
+    std::vector<std::string> gaps = report.gaps;
     if (report.runs == 0) gaps.emplace_back("no run came to a verdict; raise --for or --cpu");
     if (report.cut_off > 0)
         gaps.push_back(views::counted(static_cast<std::int64_t>(report.cut_off), "run") +
@@ -67,6 +68,7 @@ void print_hunt_text(const HuntReport& report, const Corpus& corpus, bool verbos
         std::cout << "wrote " << escaped_for_terminal(failure.file) << " " << failure.size
                   << " seen=" << failure.times << "\n";
     }
+    std::cout << omissions_as_text(report.checks);
     for (const std::string& gap : gaps_of(report))
         std::cout << "not judged: " << escaped_for_terminal(gap) << "\n";
     if (verbose) {
@@ -114,7 +116,8 @@ void print_hunt_json(const HuntReport& report, const Corpus& corpus) {
                {"probes_never_reached", texts(unreached_probes(corpus))},
                {"cpu_ns", report.cpu.count()},
                {"wall_ns", report.wall.count()},
-               {"not_judged", texts(gaps_of(report))},
+               {"not_judged", omissions_as_json(report.checks)},
+               {"gaps", texts(gaps_of(report))},
                {"failures", std::move(failures)}},
         true);
 }

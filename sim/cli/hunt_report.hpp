@@ -28,8 +28,9 @@ struct HuntReport {
     std::size_t resumed{}, new_features{};
     Duration wall{}, cpu{};
     std::vector<HuntFailure> failures;
-    // Each is a sentence about something that the verdict does not cover.
-    std::vector<std::string> not_judged;
+    Tally checks;  // holds only the omissions
+    // Each is a sentence about something else that the verdict does not cover.
+    std::vector<std::string> gaps;
 
     [[nodiscard]] Class verdict() const;
 };
