@@ -163,8 +163,10 @@ void judge_claims(Allocation& allocation, std::span<const Claim> claims, StepCon
     follow_poststop_limits(allocation, now);
     advance_stage(allocation);
     for_each_task([&](Task& task, const Claim& claim) {
-        if (std::exchange(task.attempt, claim.attempt) != claim.attempt)
+        if (std::exchange(task.attempt, claim.attempt) != claim.attempt) {
+            task.process.is_adopted = false;  // Nomad has not started this process
             judge_start(allocation, task, context);
+        }
         if (claim.is_leaving && task.serves()) judge_leaving(allocation, task, context);
         if (task.is_paused && task.phase != Phase::running) task.is_leaving = false;
         const bool is_startable =
