@@ -4,6 +4,7 @@
 
 #include "engine/schema/node.pb.h"
 #include "engine/schema/request.pb.h"
+#include "engine/schema/scheduler_configuration.pb.h"
 #include "sim/world/world.hpp"
 
 namespace drover::sim {
@@ -39,6 +40,10 @@ void HeartbeatLog::step_begins(World& world, const ServerProcess& server,
     const std::uint64_t restored = server.view().table_index(state::Table::restoration_pieces);
     if (term.number != server.term() || term.restore_index != restored)
         term = {server.term(), restored, now};
+    // "The release gives every node the same time as a new leader does."
+    if (const auto& settings = server.view().scheduler_configuration();
+        settings && settings->held())
+        term.began_at = now;
     for (const server::Input& input : inputs) {
         const schema::Request* const request = request_in(input, server.term());
         if (request == nullptr) continue;
