@@ -71,6 +71,19 @@ std::string run_candidate(const Search& search, const Candidate& candidate, Dura
            features_text(covered.features);
 }
 
+// The folder for failures is created only with the first one, which may come after hours.
+Result<void> check_folder(const std::string& flag, const std::string& name) {
+    namespace fs = std::filesystem;
+    if (name.empty()) return fail(Errc::invalid_argument, flag + ": name a directory");
+    std::error_code error;
+    fs::path existing = fs::absolute(name, error);
+    while (existing.has_relative_path() && !fs::exists(existing, error))
+        existing = existing.parent_path();
+    if (fs::is_directory(existing, error)) return {};
+    return fail(Errc::invalid_argument,
+                flag + ": " + existing.string() + " is a file; name a directory");
+}
+
 class Hunt {
 public:
     Hunt(const Arguments& arguments, const std::vector<ScenarioFile>& sources, HuntLimits limits,
@@ -95,6 +108,8 @@ public:
 
 private:
     Result<void> resume() {
+        if (auto usable = check_folder("-o", arguments_.hunt.failures); !usable) return usable;
+        if (auto usable = check_folder("--corpus", arguments_.hunt.corpus); !usable) return usable;
         std::vector<std::string> warnings;
         for (std::size_t source = 0; source < sources_.size(); ++source) {
             const CorpusFolder& folder =
@@ -311,6 +326,9 @@ int hunt_command(const Arguments& arguments) {
         auto file = read_scenario_file(name);
         if (!file) {
             std::cerr << file.error().message << "\n";
+            if (name.ends_with(".snap") || name.ends_with(".state"))
+                std::cerr
+                    << "sim: a hunt takes the scenario that `sim import SNAPSHOT -o FILE` writes\n";
             return exit_usage;
         }
         print_warnings(file->scenario);

@@ -5,6 +5,7 @@
 #include "engine/base/text.hpp"
 #include "engine/schema/json_value.hpp"
 #include "engine/views/causes/words.hpp"
+#include "engine/views/waits/remedies.hpp"
 #include "sim/cli/shared.hpp"
 #include "sim/scenario/vocabulary.hpp"
 #include "sim/tools/coverage/check_coverage.hpp"
@@ -59,7 +60,7 @@ void print_hunt_failure(const HuntFailure& failure) {
               << (outcome.check.empty() ? "" : " (" + outcome.check + ")") << " in run "
               << failure.run << ", after " << seconds(failure.cpu) << " of CPU time\n  "
               << escaped_for_terminal(outcome.message, Lines::keep) << "\nreplay: sim run "
-              << escaped_for_terminal(failure.file) << std::endl;
+              << escaped_for_terminal(views::shell_word(failure.file)) << std::endl;
 }
 
 void print_hunt_text(const HuntReport& report, const Corpus& corpus, bool verbose) {
@@ -94,7 +95,7 @@ void print_hunt_json(const HuntReport& report, const Corpus& corpus) {
                    {"run", one.run},
                    {"cpu_ns", one.cpu.count()},
                    {"seen", one.times},
-                   {"replay", "sim run " + one.file}});
+                   {"replay", "sim run " + views::shell_word(one.file)}});
     }
     const auto texts = [](const std::vector<std::string>& list) {
         return Array(list.begin(), list.end());
