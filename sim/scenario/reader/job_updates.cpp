@@ -4,6 +4,7 @@
 
 #include "engine/base/quoted.hpp"
 #include "engine/schema/job.pb.h"
+#include "sim/scenario/reader/job_templates.hpp"
 #include "sim/scenario/suggestion.hpp"
 #include "sim/scenario/verb.hpp"
 
@@ -111,11 +112,19 @@ bool add_as_update(Section& section, JobFile file, Scenario& scenario) {
 }
 
 void prepare_for_updates(Scenario& scenario) {
+    follow_template_reads(scenario);
     for (const Step& step : scenario.timeline) {
         const auto file = step[file_key];
         if (!file) continue;
-        add_needs(*std::ranges::find(scenario.jobs, file->load.id, &JobLoad::id), file->load);
+        JobLoad& first = *std::ranges::find(scenario.jobs, file->load.id, &JobLoad::id);
+        add_needs(first, file->load);
         add_warnings(*file, scenario);
+        if (first.is_imported)
+            add_warnings({file->load,
+                          {"the first job file for an imported job replaces every task, because an "
+                           "import keeps no config to compare with; scale-job changes only the "
+                           "count, and `sim what-if --run` compares with the snapshot"}},
+                         scenario);
     }
 }
 

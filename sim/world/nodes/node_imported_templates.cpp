@@ -1,5 +1,6 @@
-// The part of NodeTemplates that renders the templates of an import. A text is the list of the
-// service instances that its template sees, so it changes when a real one with addresses would.
+// The part of NodeTemplates that renders the templates of an import, and those of a job file that
+// read services. A text is the list of the service instances that its template sees, so it changes
+// when a real one with addresses would.
 //
 // An import has neither the catalog nor the files. The nodes fill the catalog again, so the first
 // sight of an imported instance is no change: an imported task is taken to have it in its file.
@@ -89,7 +90,7 @@ bool NodeTemplates::add_imported(World& world, templates::TaskSpec spec, const s
     Task own{spec.key, false, nullptr, std::string{variable_of(task, needed_variable_key)}};
     for (const schema::Template& block : task.templates()) {
         auto reads = std::make_shared<TemplateReads>(reads_of(block, {}));
-        // No other variable changes or goes missing in an imported cluster.
+        // Every other variable is taken to exist, and never to change.
         std::erase_if(reads->variables, [&](const VariableRead& one) {
             return own.needed_variable.empty() || !waits_for_ever(one);
         });
@@ -161,11 +162,13 @@ templates::WorkDone NodeTemplates::work_on_import(World& world, const templates:
         return value;
     };
     const TemplateReads& reads = *task.reads.at(work.holder.part);
+    std::string text, before = file != files_.end() ? file->second : "";
     for (const VariableRead& one : reads.variables) {
         const std::string path = one.path + "@" + one.namespace_;
-        read({path, "nomad.var.block(" + path + "." + world.scenario.cluster.region + ")"});
+        const auto value =
+            read({path, "nomad.var.block(" + path + "." + world.scenario.cluster.region + ")"});
+        if (value) text += std::to_string(*value->integer()) + "\n";
     }
-    std::string text, before = file != files_.end() ? file->second : "";
     for (const ServiceRead& one : reads.services) {
         const auto value = read({lookup_key_of(one), "nomad.service(" + one.name + ")"});
         if (value) text += instances_text(one, *value->array(), allocation);
