@@ -11,7 +11,8 @@ namespace drover::sim {
 struct JobFacts {
     FailureMode failure_mode{};
     bool has_started{};
-    std::map<std::string, Duration> hanging_tasks{};         // see TaskBehaviour
+    std::map<std::string, Duration> hanging_tasks{};         // poststop ones; see TaskBehaviour
+    std::map<std::string, Duration> hanging_starts{};        // prestart ones
     std::set<std::pair<std::string, Uuid>> failed_places{};  // likewise
     // These are from the real cluster, because an import has no checks and no catalog.
     std::optional<std::int64_t> serving{};  // only of a service or system job that exists

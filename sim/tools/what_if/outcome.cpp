@@ -96,7 +96,8 @@ std::optional<JobOutcome> outcome_of_job(const state::JobPtr& job, const CaseRec
     if (!job->parent_id().empty() && !before.job(key)) return std::nullopt;  // a later launch
     const Instances::History& history = record.instances.of(key);
     const JobFacts& facts = facts_in(record.what_if, key);
-    const bool is_listed = history.has_changed || facts.down_since != WallTime{};
+    const bool has_stalled = record.obstacles.contains(key) && has_failed_deployment(record, key);
+    const bool is_listed = history.has_changed || has_stalled || facts.down_since != WallTime{};
     if (!is_listed && !was_evaluated_after(after, key, before.applied_index())) return std::nullopt;
     const Shortage now = shortage_of(after, job, history.latest(), views::Amounts::free);
     const Shortage then =
@@ -115,6 +116,9 @@ std::optional<JobOutcome> outcome_of_job(const state::JobPtr& job, const CaseRec
     if (record.changes.broken_jobs.contains(key) &&
         (crashes || one.missing == 0 || now.blocked == 0))
         one.reason = "its new version is assumed to be broken";
+    if (one.reason.empty() && one.missing > 0 && !facts.hanging_tasks.empty())
+        one.reason = "its poststop task " + facts.hanging_tasks.begin()->first + " has not ended";
+    if (has_stalled && now.blocked == 0 && !crashes) one.reason = record.obstacles.at(key);
     if (one.reason.empty() && one.missing > 0 && facts.failure_mode != FailureMode::none)
         one.reason = "instances do not serve today";
     if (one.reason.empty() && one.missing > 0) one.reason = "its instances are not replaced";
@@ -194,6 +198,10 @@ void WhatIfOutcome::merge(WhatIfOutcome other) {
     }
     for (JobOutcome& job : jobs) {
         const JobOutcome& same = theirs.try_emplace(job.job, unaffected(job)).first->second;
+        // The worst seed of the case need not be the worst one of this job.
+        if (job.reason.empty() && same.lowest < job.lowest) job.reason = same.reason;
+        job.lowest = std::min(job.lowest, same.lowest);
+        job.degraded_for = std::max(job.degraded_for, same.degraded_for);
         widen(job.running_range, same.running_range);
         widen(job.outage_range, same.outage_range);
     }
@@ -212,6 +220,10 @@ std::vector<JobOutcome> job_outcomes(const CaseRecord& record, bool keeps_quorum
         return std::tuple{job.newly_missing(), job.outage, job.preempted, job.before - job.lowest};
     });
     return jobs;
+}
+
+std::string obstacle_of(const state::StateView& view, const state::JobKey& job) {
+    return shortage_of(view, view.job(job), 0, views::Amounts::free).reason;
 }
 
 std::string job_label(const state::JobKey& job) {

@@ -77,7 +77,11 @@ struct CaseRecord {
     Instant began, ended;
     std::set<state::JobKey> overdue;  // the jobs that were on a drained node at its deadline
     bool is_stalled{};                // at that time, nothing else was in progress
+    std::map<state::JobKey, std::string> obstacles{};  // what has stalled each job's deployment
 };
+
+// Returns the gravest reason why the job is not as it should be, or an empty text.
+[[nodiscard]] std::string obstacle_of(const state::StateView& view, const state::JobKey& job);
 
 // Returns the jobs that are affected, or were down before.
 [[nodiscard]] std::vector<JobOutcome> job_outcomes(const CaseRecord& record, bool keeps_quorum);

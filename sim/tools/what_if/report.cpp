@@ -152,7 +152,9 @@ JsonValue rollback_json(const Rollback& one) {
     return JsonValue::Object{
         {"namespace", one.job.namespace_},
         {"job", one.job.id},
-        {"assumed", one.assumed == FailureMode::crashes ? "crashes" : "unhealthy"},
+        {"assumed", one.assumed == FailureMode::none      ? ""
+                    : one.assumed == FailureMode::crashes ? "crashes"
+                                                          : "unhealthy"},
         {"deployment", one.deployment},
         {"fails_after_seconds", seconds(one.fails_after)},
         {"reverts", one.reverts_to.has_value()},

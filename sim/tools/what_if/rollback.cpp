@@ -13,14 +13,19 @@ namespace {
 
 constexpr std::string_view assumed_broken_key = "SIM_ASSUMED_BROKEN";
 
-state::DeploymentPtr first_deployment_of(const CaseRecord& record, const state::JobKey& job) {
-    state::DeploymentPtr first;
+state::DeploymentPtr deployment_of(const CaseRecord& record, const state::JobKey& job) {
+    const state::DeploymentPtr earlier = record.before.latest_deployment(job);
+    state::DeploymentPtr first, continued;
     for (const auto& one : record.after.deployments_of(job)) {
         if (one->create_index() > record.before.applied_index() &&
             (!first || one->create_index() < first->create_index()))
             first = one;
+        if (earlier && earlier->status() == "running" && earlier->id() == one->id() &&
+            one->status() != "cancelled")
+            continued = one;
     }
-    return first;
+    // A revert begins a deployment too.
+    return continued ? continued : first;
 }
 
 std::optional<std::uint64_t> last_stable_version(const state::StateView& view,
@@ -31,6 +36,13 @@ std::optional<std::uint64_t> last_stable_version(const state::StateView& view,
             version = std::max(version.value_or(0), job->version());
     }
     return version;
+}
+
+std::string beginning_text(const Rollback& rollback) {
+    if (rollback.assumed == FailureMode::none) return " does not get all its instances healthy.";
+    return rollback.assumed == FailureMode::crashes
+               ? " is assumed to crash at each start."
+               : " is assumed to run, but never to become healthy.";
 }
 
 std::string ending_text(const Rollback& rollback, const state::DeploymentPtr& deployment) {
@@ -51,6 +63,9 @@ std::string ending_text(const Rollback& rollback, const state::DeploymentPtr& de
 std::string cost_text(const Rollback& rollback, const JobOutcome* job) {
     if (job == nullptr || (job->missing == 0 && job->degraded_for == Duration{}))
         return "The job keeps all its instances.";
+    // A version that fits nowhere has missing instances, although the old ones still serve.
+    if (rollback.assumed == FailureMode::none && job->blocked > 0 && job->running >= job->before)
+        return "The job has " + views::counted(job->running, "instance") + " in the end.";
     if (!rollback.whole_after)
         return "The job is left with " + std::to_string(job->running) + " of " +
                views::counted(job->running + job->missing, "instance") + ".";
@@ -80,26 +95,31 @@ bool is_assumed_broken(const schema::Job& copy) {
     });
 }
 
+bool has_failed_deployment(const CaseRecord& record, const state::JobKey& job) {
+    const state::DeploymentPtr deployment = deployment_of(record, job);
+    return deployment && deployment->status() == "failed";
+}
+
 Rollback rollback_of(const CaseRecord& record, const state::JobKey& job,
                      const JobOutcome* outcome) {
-    Rollback rollback{job, record.changes.broken_as};
-    const state::DeploymentPtr deployment = first_deployment_of(record, job);
+    const bool is_broken = record.changes.broken_jobs.contains(job);
+    Rollback rollback{job, is_broken ? record.changes.broken_as : FailureMode::none};
+    const state::DeploymentPtr deployment = deployment_of(record, job);
     if (deployment) rollback.deployment = deployment->status();
     if (rollback.deployment == "failed")
         rollback.fails_after = time_between(deployment->create_time(), deployment->modify_time());
     const auto stable = last_stable_version(record.before, job);
-    const bool stays = is_assumed_broken(*record.after.job(job));
+    const state::JobPtr last = record.after.job(job);
+    const bool stays = is_broken ? is_assumed_broken(*last)
+                                 : deployment && last->version() == deployment->job_version();
     if (!stays) rollback.reverts_to = stable;
     if (outcome == nullptr || outcome->missing == 0)
         rollback.whole_after =
             outcome == nullptr || outcome->degraded_for == Duration{} || outcome->instances.empty()
                 ? Duration{}
                 : outcome->instances.rbegin()->first;
-    rollback.sentences = {
-        "The new version of " + job_label(job) + " is assumed to " +
-            (rollback.assumed == FailureMode::crashes ? "crash at each start."
-                                                      : "run, but never to become healthy."),
-        ending_text(rollback, deployment), cost_text(rollback, outcome)};
+    rollback.sentences = {"The new version of " + job_label(job) + beginning_text(rollback),
+                          ending_text(rollback, deployment), cost_text(rollback, outcome)};
     // A successful deployment makes the broken version the stable one, so the state before counts.
     if (stays && stable) {
         rollback.command =

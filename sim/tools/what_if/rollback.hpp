@@ -1,4 +1,4 @@
-// What a new version that is assumed to be broken costs, until its job has the old one again.
+// What a new version that fails, or is assumed to, costs until its job has the old one again.
 #pragma once
 
 #include <optional>
@@ -15,7 +15,7 @@ struct JobOutcome;
 
 struct Rollback {
     state::JobKey job;
-    FailureMode assumed{};
+    FailureMode assumed{};     // `none` if the version fails without an assumption
     std::string deployment{};  // its status, or empty if the version has none
     std::optional<Duration> fails_after{};
     std::optional<std::uint64_t> reverts_to{};
@@ -28,6 +28,9 @@ struct Rollback {
 bool break_new_groups(const state::JobPtr& stored, const state::JobPtr& original, FailureMode mode,
                       schema::Job& copy);
 [[nodiscard]] bool is_assumed_broken(const schema::Job& copy);
+
+// Whether the deployment has failed that the change has begun for the job, or has found running.
+[[nodiscard]] bool has_failed_deployment(const CaseRecord& record, const state::JobKey& job);
 
 // `outcome` is null if the job has kept all its instances.
 [[nodiscard]] Rollback rollback_of(const CaseRecord& record, const state::JobKey& job,

@@ -35,9 +35,6 @@ bool is_crashing(const schema::TaskState& task, WallTime now) {
            time_between(started_at, now.value()) < std::min<Duration>(2 * life + 2s, 1min);
 }
 
-// The state does not show whether a start will succeed, so one that takes this long is doubted.
-constexpr Duration usual_start_max = 1min;
-
 bool fails_checks(const state::StateView& view, const state::AllocationRow& row, WallTime now) {
     if (row.client_status != state::ClientStatus::running || state::serves(view.tables(), row))
         return false;
@@ -123,6 +120,19 @@ TaskBehaviour::TaskBehaviour(const state::StateView& view, WallTime now) {
         if (failure_mode != FailureMode::none && !state::serves(view.tables(), *row))
             stuck_.insert(row->id);
     }
+    add_successors_of_hanging_tasks(view);
+}
+
+// The simulated poststop task ends some time, and that must not show as a recovery.
+void TaskBehaviour::add_successors_of_hanging_tasks(const state::StateView& view) {
+    for (const auto& row : view.allocations()) {
+        if (row->terminal() || row->client_status != state::ClientStatus::pending) continue;
+        const auto wait = views::holder_wait(view, *row);
+        const auto holder = view.allocation(state::to_uuid(row->body.previous_allocation()));
+        if (wait && wait->needs_operator &&
+            !hanging_tasks_of(holder ? *holder->job : *row->job, "poststop").empty())
+            stuck_.insert(row->id);
+    }
 }
 
 const TaskBehaviour::Group& TaskBehaviour::find(const schema::Job& job,
@@ -159,11 +169,12 @@ bool TaskBehaviour::has_started(const schema::Job& job) const {
     });
 }
 
-std::map<std::string, Duration> TaskBehaviour::hanging_tasks_of(const schema::Job& job) const {
+std::map<std::string, Duration> TaskBehaviour::hanging_tasks_of(const schema::Job& job,
+                                                                std::string_view hook) const {
     std::map<std::string, Duration> tasks;
     for (const schema::TaskGroup& group : job.task_groups()) {
         for (const schema::Task& task : group.tasks()) {
-            if (task.lifecycle().hook() != "poststop") continue;
+            if (task.lifecycle().hook() != hook) continue;
             if (const auto time = find(job, group.name()).times.overrun_of(task))
                 tasks[task.name()] = *time;
         }

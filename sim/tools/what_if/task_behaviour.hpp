@@ -17,6 +17,9 @@ enum class FailureMode : std::uint8_t {
     unclear,       // some instances fail or wait, or an earlier version does
 };
 
+// The state does not show whether a start will succeed, so one that takes this long is doubted.
+inline constexpr Duration usual_start_max = std::chrono::minutes{1};
+
 class TaskBehaviour {
 public:
     TaskBehaviour(const state::StateView& view, WallTime now);
@@ -26,8 +29,9 @@ public:
     // Returns the failure mode of the job's first group that has any.
     [[nodiscard]] FailureMode failure_mode_of(const state::JobPtr& job) const;
     [[nodiscard]] bool has_started(const schema::Job& job) const;
-    // Returns the job's poststop tasks that take longer today than they are known to, and how long.
-    [[nodiscard]] std::map<std::string, Duration> hanging_tasks_of(const schema::Job& job) const;
+    // Returns the tasks of that hook that take longer today than they are known to, and how long.
+    [[nodiscard]] std::map<std::string, Duration> hanging_tasks_of(const schema::Job& job,
+                                                                   std::string_view hook) const;
     // Returns the nodes on which a group of this version has failed, and has not served since.
     [[nodiscard]] std::set<std::pair<std::string, Uuid>> failed_places_of(
         const state::JobPtr& job) const;
@@ -45,6 +49,7 @@ private:
         std::map<Uuid, state::AllocationPtr> latest;  // on each node, that has failed or serves
     };
 
+    void add_successors_of_hanging_tasks(const state::StateView& view);
     [[nodiscard]] const Group& find(const schema::Job& job, const std::string& name) const;
     [[nodiscard]] FailureMode failure_mode_of(const state::JobPtr& job,
                                               const std::string& name) const;

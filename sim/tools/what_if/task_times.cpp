@@ -12,6 +12,8 @@ namespace {
 
 constexpr Duration task_time_max = std::chrono::hours{168};
 constexpr std::string_view known_length_key = "SIM_KNOWS_RUN_FOR";
+// For how long an imported process of the task still runs.
+constexpr std::string_view rest_key = "SIM_REST_NS";
 
 struct StatedTimes {
     std::optional<Duration> start{}, stop{}, run{};
@@ -212,6 +214,13 @@ void TaskTimes::apply(const schema::Task& original, bool is_batch, schema::Task&
     if (run && !overrun) set_variable(copy, known_length_key, 1);
     // A hook that has not ended takes at least as long as it has taken so far.
     if (overrun) run = std::max(*overrun, time_in_variable(copy, "SIM_RUN_FOR_NS"));
+    // It must not end before the change. A stop kills a prestart task, but waits for a poststop
+    // one.
+    if (overrun)
+        set_variable(
+            copy, rest_key,
+            (original.lifecycle().hook() == "prestart" ? task_time_max : warm_up_max + *run)
+                .count());
     if (run) set_variable(copy, "SIM_RUN_FOR_NS", run->count());
 }
 
@@ -227,6 +236,10 @@ bool is_hook(const schema::Task& task) {
 
 bool has_known_length(const schema::Task& copy) {
     return !variable_of(copy, known_length_key).empty();
+}
+
+bool hangs_today(const schema::Task& copy) {
+    return time_in_variable(copy, rest_key) == task_time_max;
 }
 
 bool has_known_stop(const schema::Task& copy) {

@@ -11,6 +11,9 @@
 
 namespace drover::sim {
 
+// The simulated cluster gets at most this time to come to rest before a change.
+inline constexpr Duration warm_up_max = std::chrono::seconds{30};
+
 // A node's clock may be wrong, so the result is bounded.
 [[nodiscard]] Duration time_between(std::int64_t from, std::int64_t to);
 
@@ -45,6 +48,8 @@ private:
 
 // These read a simulated copy.
 [[nodiscard]] bool has_known_length(const schema::Task& copy);
+// Whether it is a prestart task that has overrun its known length in the real cluster.
+[[nodiscard]] bool hangs_today(const schema::Task& copy);
 [[nodiscard]] bool has_known_stop(const schema::Task& copy);
 // Whether the group has checks, and nothing shows how long they take to pass.
 [[nodiscard]] bool lacks_ready_time(const schema::TaskGroup& copy);

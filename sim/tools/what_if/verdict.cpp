@@ -35,7 +35,8 @@ public:
             if (!job) continue;
             judge_failure_mode(key, facts);
             if (record_.overdue.contains(key)) judge_overdue_drain(*job, facts);
-            if (changes_.changed_jobs.contains(key)) judge_rollout(job);
+            if (changes_.changed_jobs.contains(key)) judge_rollout(job, facts);
+            note_open_deployment(key);
             judge_places(key, facts);
             judge_hooks(job, facts);
             note_unknown_times(*job, facts);
@@ -168,7 +169,46 @@ private:
             return fail(stalls + ", because " + job_label(key) + " crashes." + details);
         if (facts.failure_mode == FailureMode::fails_checks)
             return fail(stalls + ", because " + job_label(key) + " fails its checks." + details);
-        if (record_.is_stalled) fail(stalls + " on the job " + job_label(key) + "." + details);
+        if (record_.is_stalled)
+            fail_unless_hook_may_end(facts,
+                                     stalls + " on the job " + job_label(key) + "." + details);
+    }
+
+    // A hook that has hung only briefly may still end, unlike its simulated copy.
+    void fail_unless_hook_may_end(const JobFacts& facts, std::string text) {
+        for (const auto* const hooks : {&facts.hanging_starts, &facts.hanging_tasks}) {
+            for (const auto& [task, time] : *hooks) {
+                if (time <= usual_start_max)
+                    return doubt(text + " That holds only if its task " + task +
+                                 ", which has run for " + whole_seconds(time) + ", does not end.");
+            }
+        }
+        fail(std::move(text));
+    }
+
+    // Only the deployments of job files are followed to their deadlines.
+    void note_open_deployment(const state::JobKey& key) {
+        const auto own = std::ranges::find(outcome_.jobs, key, &JobOutcome::job);
+        if (own == outcome_.jobs.end() || own->missing == 0 || changes_.changed_jobs.contains(key))
+            return;
+        const state::DeploymentPtr deployment = record_.after.latest_deployment(key);
+        if (deployment && deployment->status() == "running" &&
+            std::ranges::any_of(deployment->task_groups(), &schema::DeploymentState::auto_revert))
+            assumed_["The deployments of these jobs still run, and a later revert is not shown"]
+                .insert(key);
+    }
+
+    // A job with a hanging poststop task also changes by itself, when the simulated task ends.
+    [[nodiscard]] bool is_touched(const state::JobKey& key) const {
+        if (changes_.changed_jobs.contains(key) || record_.instances.of(key).has_restarted)
+            return true;
+        for (const auto& row : record_.before.allocations_of(key)) {
+            const state::AllocationPtr now = record_.after.allocation(row->id);
+            if (!row->terminal() && (!now || now->server_terminal() ||
+                                     now->client_status == state::ClientStatus::unknown))
+                return true;
+        }
+        return false;
     }
 
     // The state does not show whether a failure was due to its node.
@@ -186,7 +226,14 @@ private:
     void judge_hooks(const state::JobPtr& job, const JobFacts& facts) {
         const state::JobKey key = state::key_of(*job);
         const Instances::History& history = record_.instances.of(key);
+        const bool hangs = !facts.hanging_starts.empty() || !facts.hanging_tasks.empty();
+        if (hangs && std::ranges::count(outcome_.jobs, key, &JobOutcome::job) != 0)
+            assumed_
+                ["A hook of these jobs hangs today, and an allocation that waits for it now "
+                 "never serves"]
+                    .insert(key);
         if (!history.has_changed && !changes_.changed_jobs.contains(key)) return;
+        if (!facts.hanging_tasks.empty() && !is_touched(key)) return;
         for (const auto& [task, time] : facts.hanging_tasks)
             doubt("The poststop task " + task + " of " + job_label(key) + " has not ended after " +
                   whole_seconds(time) + " today, and a new instance waits for its end.");
@@ -218,22 +265,37 @@ private:
             history.outage_of(group.name(), record_.ended) > Duration{})
             return doubt("The job " + job_label(key) + " is down until its " + hook + " task " +
                          task.name() + " ends, which was never seen to finish.");
+        const auto& hanging = what_if_.jobs.at(key).hanging_starts;
+        if (const auto found = hanging.find(task.name());
+            found != hanging.end() && found->second > usual_start_max && history.has_new)
+            return doubt("The prestart task " + task.name() + " of " + job_label(key) +
+                         " has not ended after " + whole_seconds(found->second) +
+                         " today, and that of a new instance may hang too.");
         assumed_["These jobs have a hook that was never seen to finish, and it ends soon"].insert(
             key);
     }
 
-    void judge_rollout(const state::JobPtr& job) {
+    void judge_rollout(const state::JobPtr& job, const JobFacts& facts) {
         const state::JobKey key = state::key_of(*job);
         const auto own = std::ranges::find(outcome_.jobs, key, &JobOutcome::job);
         const bool is_broken = changes_.broken_jobs.contains(key);
-        if (is_broken)
+        const bool has_failed = has_failed_deployment(record_, key);
+        if (is_broken || has_failed)
             outcome_.rollbacks.push_back(
                 rollback_of(record_, key, own == outcome_.jobs.end() ? nullptr : &*own));
         if (!outcome_.has_settled || (own != outcome_.jobs.end() && own->newly_missing() > 0))
             return;
         if (own != outcome_.jobs.end() && own->missing > 0)
-            return fail("The job " + job_label(key) + " still lacks instances.");
+            return fail_unless_hook_may_end(
+                facts, "The job " + job_label(key) + " still lacks instances.");
         if (is_broken) return;
+        if (has_failed) {
+            const auto obstacle = record_.obstacles.find(key);
+            return fail_unless_hook_may_end(
+                facts, "The rollout of " + job_label(key) + " fails" +
+                           (obstacle == record_.obstacles.end() ? "" : ": " + obstacle->second) +
+                           ".");
+        }
         if (record_.instances.of(key).has_new &&
             what_if_.jobs.at(key).failure_mode == FailureMode::none)
             assumed_

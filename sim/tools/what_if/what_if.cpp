@@ -20,7 +20,6 @@ namespace {
 
 constexpr Duration calm_time = std::chrono::seconds{5};
 constexpr Duration election_time = std::chrono::seconds{3};
-constexpr Duration warm_up_max = std::chrono::seconds{30};
 constexpr Duration change_timeout = std::chrono::seconds{30};
 // Without a quorum, only `stop_on_client_after` still changes anything.
 constexpr Duration time_without_quorum = std::chrono::minutes{1};
@@ -38,6 +37,15 @@ bool is_restarting(const state::StateView& view, const state::AllocationRow& row
                                 [](const auto& task) { return leaving_since(task).has_value(); }));
 }
 
+bool runs_hanging_hook(const state::AllocationRow& row, const schema::TaskGroup& group) {
+    return std::ranges::any_of(group.tasks(), [&](const schema::Task& task) {
+        return hangs_today(task) &&
+               std::ranges::any_of(row.body.task_states(), [&](const auto& one) {
+                   return one.task() == task.name() && one.state() == "running";
+               });
+    });
+}
+
 bool is_starting_or_stopping(const World& world, const state::StateView& view,
                              const state::AllocationRow& row) {
     if (row.client_terminal() || row.client_status == state::ClientStatus::unknown) return false;
@@ -47,6 +55,8 @@ bool is_starting_or_stopping(const World& world, const state::StateView& view,
     const schema::TaskGroup& group = *state::indexed_group(row.job, row.body.task_group());
     if (std::ranges::any_of(group.tasks(), &schema::Task::has_schedule) || always_crashes(group) ||
         (!awaited_variable(group).empty() && row.body.task_states_contain("Missing: ")))
+        return false;
+    if (row.body.create_index() <= world.imported_index() && runs_hanging_hook(row, group))
         return false;
     if (is_restarting(view, row, group)) return true;
     const auto is_pending = [&](const schema::TaskState& task) {
@@ -93,6 +103,7 @@ bool has_deadline_before(const auto& deployments, WallTime end) {
         for (const schema::DeploymentState& group : deployment->task_groups()) {
             const bool awaits_operator = !group.promoted() && group.desired_canaries() > 0 &&
                                          group.healthy_allocs() >= group.desired_canaries();
+            if (group.healthy_allocs() >= group.desired_total()) continue;
             // Without a progress deadline, it fails with the first unhealthy allocation.
             const bool may_fail = group.require_progress_by() != 0
                                       ? WallTime{group.require_progress_by()} < end
@@ -160,7 +171,7 @@ public:
         const ServerProcess* const server = world_.most_advanced();
         judge_case({what_if, changes_, world_.part<Instances>(), before,
                     server != nullptr ? server->view() : before, began_, world_.now(), overdue_,
-                    is_stalled_},
+                    is_stalled_, obstacles_},
                    outcome_);
         if (changes_.releases && server != nullptr)
             outcome_.release = migration::release_effects(what_if.state->view, server->view());
@@ -272,17 +283,40 @@ private:
         waits_.sample(view, affected_, world_.now());
     }
 
+    // Call this only while nothing else moves. A revert removes each obstacle, so it is noted here.
+    bool awaits_deadlines(const state::StateView& view, WallTime end) {
+        bool awaits = false;
+        for (const auto& request : changes_.requests) {
+            // A scaled version stays the stable one, so nothing reverts it.
+            if (!request->has_register_job()) continue;
+            const state::JobKey key = state::key_of(request->register_job().job());
+            if (!has_deadline_before(view.deployments_of(key), end)) continue;
+            const state::JobPtr job = view.job(key);
+            const auto is_manual = [](const schema::TaskGroup& group) {
+                return group.update().health_check() == "manual";
+            };
+            const bool is_broken = changes_.broken_jobs.contains(key);
+            if (!is_broken && (!job || std::ranges::any_of(job->task_groups(), is_manual)))
+                continue;
+            awaits = true;
+            const auto has_failed = [&](const auto& one) {
+                return one->status() == "failed" && one->modify_index() > began_index_;
+            };
+            if (is_broken || std::ranges::any_of(view.deployments_of(key), has_failed)) continue;
+            if (std::string text = obstacle_of(view, key); !text.empty())
+                obstacles_[key] = std::move(text);
+        }
+        return awaits;
+    }
+
     bool is_busy(const state::StateView& view, WallTime end) {
         if (overdue_at_ && world_.now() >= *overdue_at_) note_overdue_jobs(view, end);
         note_waits(view);
         if (std::exchange(seen_index_, view.applied_index()) != view.applied_index()) {
             template_delays_.observe(view, world_.now());
-            const auto may_revert = [&](const state::JobKey& job) {
-                return has_deadline_before(view.deployments_of(job), end);
-            };
             was_busy_ = !knows_changes(view) || has_work(view, end) ||
                         (changes_.releases && has_deadline_before(view.deployments(), end)) ||
-                        std::ranges::any_of(changes_.broken_jobs, may_revert);
+                        awaits_deadlines(view, end);
         }
         return was_busy_ || !template_delays_.are_over(world_.now());
     }
@@ -342,6 +376,7 @@ private:
     WaitLog waits_;
     Instant next_sample_at_{};
     std::optional<Instant> overdue_at_;
+    std::map<state::JobKey, std::string> obstacles_;
     std::set<state::JobKey> affected_, overdue_, promoted_;
 };
 

@@ -42,9 +42,10 @@ void import_process(World& world, NodeProcess& node, const state::AllocationRow&
     const Duration rest = *length <= remaining_run_time ? remaining_run_time
                           : elapsed < *length           ? *length - elapsed
                                                         : elapsed;
-    world.after(rest, [number = node.number(), key, process](World& later) {
-        later.nodes[number].tasks.end(later, key, process, {});
-    });
+    world.after(time_setting(row, key.task, "SIM_REST_NS").value_or(rest),
+                [number = node.number(), key, process](World& later) {
+                    later.nodes[number].tasks.end(later, key, process, {});
+                });
 }
 
 }  // namespace

@@ -212,6 +212,60 @@ TEST(WhatIfHooks, a_poststop_task_that_hangs_today_is_not_taken_to_end) {
     expect_answer(predict(snapshot, drain_first), Survival::cannot_tell, "has not ended after");
 }
 
+// The time of a snapshot is that of its latest change.
+std::string late_job(std::chrono::seconds snapshot_time) {
+    return load_entry(hcl_job("late", ""),
+                      "at: " + std::to_string(snapshot_time.count() - 2) + "s");
+}
+
+TEST(WhatIfHooks, a_prestart_task_that_hangs_today_never_ends) {
+    std::string web = hcl_job("web", hcl_hook("prestart", "migrate"), same_revision);
+    web.insert(web.find("lifecycle"), "env {\nREVISION = 1\nSIM_BLOCKS_START = 1\n}\n");
+    const std::string load = load_entry(web, "at: 2s, tasks: [{name: hook, run_for: never}]");
+    for (const auto& [age, verdict] :
+         {std::pair{20s, Survival::cannot_tell}, {90s, Survival::fails}}) {
+        const std::string snapshot = snapshot_with(load + late_job(age), age);
+        const Prediction again = predict(snapshot, {}, web);
+        expect_answer(again, verdict, "web still lacks instances");
+        const Prediction other = predict(snapshot, {.new_nodes = {"node-1=1"}});
+        expect_answer(other, Survival::survives, "A hook of these jobs hangs today");
+        for (const Prediction& one : {again, other})
+            EXPECT_EQ((std::pair{one.job("web").running, one.job("web").missing}),
+                      (std::pair{0L, 1L}));
+    }
+}
+
+TEST(WhatIfHooks, a_poststop_task_that_hangs_today_concerns_only_its_own_job) {
+    const std::string snapshot =
+        hooked("poststop", "flush", "never",
+               late_job(150s) + "timeline: [{at: 125s, do: register-job, job: web}]\n");
+    const Prediction other =
+        predict(snapshot, {}, hcl_job("api", "update { min_healthy_time = \"2m\" }"));
+    expect_answer(other, Survival::survives, "its poststop task hook has not ended");
+    EXPECT_EQ(other.job("web").running, 0) << other.text;
+    const Prediction own = predict(snapshot, {}, hcl_job("web", hcl_hook("poststop", "flush")));
+    expect_answer(own, Survival::cannot_tell, "has not ended after");
+    EXPECT_EQ(own.job("web").outage, 0s) << own.text;
+    for (const auto& row : parse_backup(snapshot).value().view.allocations()) {
+        EXPECT_EQ(own.text.contains("allocation " + row->id.text().substr(0, 8)),
+                  row->server_terminal())
+            << own.text;
+    }
+}
+
+TEST(WhatIfSeeds, the_lowest_count_is_that_of_any_seed) {
+    const state::JobKey db{"default", "db"}, api{"default", "api"};
+    WhatIfOutcome worst{
+        .change = {},
+        .jobs = {{.job = db, .before = 1, .outage = 10s}, {.job = api, .before = 2, .lowest = 1}}};
+    worst.merge({.change = {},
+                 .jobs = {{.job = db, .before = 1, .outage = 6s},
+                          {.job = api, .before = 2, .outage = 4s, .outage_range = {4s, 4s}}}});
+    EXPECT_EQ(worst.jobs[0].outage, 10s);
+    EXPECT_EQ(worst.jobs[1].outage_range.second, 4s);
+    EXPECT_EQ(worst.jobs[1].lowest, 0);
+}
+
 TEST(WhatIfDelays, nothing_serves_during_the_shutdown_delay_of_all_instances) {
     const std::string delay = "shutdown_delay = \"70s\"\n";
     const std::string group = "count = 3\nupdate { max_parallel = 3 }\n" + hcl_service("web");
@@ -330,6 +384,24 @@ TEST(WhatIfBroken, a_rollback_costs_the_first_batch_until_the_deadline) {
         expect_answer(all, Survival::fails, "reverts to version 0");
         expect_outage(all, "web", 120s, 145s);
     }
+}
+
+TEST(WhatIfRollouts, a_version_that_stalls_is_followed_to_its_revert) {
+    const std::string group =
+        "count = 2\nupdate {\nhealthy_deadline = \"1m\"\nprogress_deadline = \"2m\"\n"
+        "auto_revert = true\n}\n";
+    const std::string snapshot = snapshot_with(load_entry(hcl_job("web", group)));
+    const std::string needs_variable = hcl_template(R"({{ nomadVar "app/key" }})");
+    for (const auto& [task, obstacle] : std::map<std::string, std::string>{
+             {needs_variable, "app/key"}, {"resources { memory = 900000 }", "memory"}}) {
+        const Prediction one = predict(snapshot, {}, hcl_job("web", group, task));
+        expect_answer(one, Survival::fails, "fails after 2m0s, and the job reverts to version 0");
+        EXPECT_TRUE(one.job("web").reason.contains(obstacle)) << one.text;
+        EXPECT_EQ((std::pair{one.job("web").running, one.job("web").missing}), (std::pair{2L, 0L}));
+    }
+    const Prediction cut =
+        predict(snapshot, {.horizon = "1m"}, hcl_job("web", group, needs_variable));
+    expect_answer(cut, Survival::fails, "1 instance of 1 job cannot run");
 }
 
 TEST(WhatIfBroken, without_auto_revert_the_harm_stays) {
