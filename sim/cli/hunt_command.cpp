@@ -184,7 +184,8 @@ private:
         if (candidate.origin == Candidate::Origin::seed &&
             sources_[candidate.source].scenario.swarm.draw.empty())
             slowest_[candidate.source] = std::max(slowest_[candidate.source], ended.cpu);
-        if (ended.output && outcome.check == "wall") {
+        // A child whose time has run out on a busy machine has not shown a hang.
+        if (outcome.check == "wall" && (ended.output || ended.cpu < hang_time / 2)) {
             ++report_.cut_off;
             return keep(candidate, ended.cpu, {});
         }
