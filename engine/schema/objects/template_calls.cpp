@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "engine/schema/job.pb.h"
-#include "engine/schema/objects/template_actions.hpp"
 
 namespace drover::schema {
 namespace {

@@ -4,10 +4,16 @@
 
 #include <initializer_list>
 #include <string_view>
+#include <vector>
 
 namespace drover::schema {
 
 class Template;
+
+// A token is a word, a literal with its quotes, or one other character. It points into the block.
+using ActionTokens = std::vector<std::string_view>;
+// Leaves out the text between actions, and their comments, spaces and trim markers.
+[[nodiscard]] std::vector<ActionTokens> actions_of(const Template& block);
 
 // Whether the block's `data` calls one of the functions. `has_argument` gets the string literal
 // after the function's name, or an empty text.

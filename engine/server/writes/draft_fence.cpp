@@ -1,6 +1,7 @@
 // Requests that end the waits for a node: an operator's fence, and the node's own confirmation of a
 // restore. See state/holding.hpp.
 #include "engine/control/watchers/fences.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/schema/scheduler_configuration.pb.h"
 #include "engine/server/writes/draft.hpp"
 #include "engine/state/rules/csi.hpp"
@@ -18,7 +19,9 @@ bool fence_awaits_plan(const state::StateView& view, const schema::Request& requ
     for (const state::AllocationPtr& row : view.allocations_on(id)) {
         if (row->terminal() || !state::time_to_stop_alone(*row)) continue;
         for (const auto& evaluation : view.evaluations_of(state::job_of(*row))) {
-            if (evaluation->status() == "pending" && evaluation->wait_until() == 0) return true;
+            if (status_of(*evaluation) == schema::EvaluationStatus::pending &&
+                evaluation->wait_until() == 0)
+                return true;
         }
     }
     return false;

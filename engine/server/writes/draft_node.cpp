@@ -155,8 +155,8 @@ Draft draft_disk_event(const DraftContext& context, const schema::Node& node) {
     return Draft{sealed(std::move(entry))};
 }
 
-// The entry for a disk event restates the node's status, and the one for a missing pool restates the
-// whole node. If either is dropped, a later heartbeat writes it.
+// The entry for a disk event restates the node's status, and the one for a missing pool restates
+// the whole node. If either is dropped, a later heartbeat writes it.
 bool restates_node(const state::StateView& view, const schema::Entry& entry) {
     if (entry.has_register_node()) {
         const schema::Node& copy = entry.register_node().node();
@@ -401,7 +401,11 @@ std::span<const Write> node_writes() {
               [](const AppliedWrite& written) {
                   fill_node_response(written, written.entry.purge_node().evaluations());
               }},
-        Write{schema::Request::kFenceNode, ScheduledView{fence_awaits_plan, "the scheduler has not marked the node's allocations as lost yet; try again"}, draft_fence_node,
+        Write{schema::Request::kFenceNode,
+              ScheduledView{fence_awaits_plan,
+                            "the scheduler has not marked the node's allocations as lost yet; "
+                            "try again"},
+              draft_fence_node,
               [](const AppliedWrite& written) {
                   fill_node_response(written,
                                      written.entry.fence_node().allocations().evaluations());

@@ -7,7 +7,7 @@
 
 #include "engine/base/numbers.hpp"
 #include "engine/base/strings.hpp"
-#include "engine/schema/objects/template_actions.hpp"
+#include "engine/schema/objects/template_calls.hpp"
 #include "engine/schema/task.pb.h"
 
 namespace drover::sim {

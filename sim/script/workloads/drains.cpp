@@ -60,7 +60,8 @@ void Drains::answered(World& world, std::uint32_t node, std::uint64_t number,
         return;
     }
     // A node may still register. One that was purged, or belongs to other servers, never does.
-    if (answer.response && static_cast<Errc>(answer.response->failure().code()) == Errc::not_found &&
+    if (answer.response &&
+        static_cast<Errc>(answer.response->failure().code()) == Errc::not_found &&
         ++asked->second.times_not_found * retry > registration_time) {
         asked_.erase(asked);
         return;

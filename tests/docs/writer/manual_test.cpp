@@ -73,8 +73,8 @@ TEST(Manual, bash_completes_commands_and_options) {
     EXPECT_EQ(offered(drover, "drover job run -detach -addr"), "-address=\n");
     EXPECT_EQ(offered(drover, "drover operator snapshot "), "save restore inspect state redact\n");
     EXPECT_EQ(offered(sim, "sim "),
-              "run check expand shrink timeline state crash-points explore coverage upgrade-proof "
-              "downtime import what-if upgrade-plan replay\n");
+              "run check expand shrink timeline state hunt crash-points explore coverage "
+              "upgrade-proof downtime import what-if upgrade-plan replay\n");
     EXPECT_EQ(offered(sim, "sim run --se"), "--seed --seeds\n");
 }
 

@@ -27,7 +27,7 @@ timeline:
   - {id: hold, at: 5s, do: hold-cluster, for: 2s}
   - {at: 8s, do: pause, target: node(1), optional: true}
 phases: [{name: chaos, for: 10s}]
-check: {always: ["nodes.up == 2"]}
+check: {always: ["nodes.up <= 2"]}
 )";
 
 ScenarioFile hunted_file(const std::string& text) {
