@@ -348,8 +348,10 @@ void TaskRunner::on(const TaskRecovered& news, const Assignment& assignment, Tur
 
 void TaskRunner::on(const TaskRecoveryFailed& news, Turn& turn) {
     if (!is<Recovering>() || !is_latest(news.key)) return;
-    events::append(edit(), events::restore_failed(news.reason), turn.wall,
-                   turn.config.task_events_max);
+    // Only a few events are kept, and repeated reboots must not push out a pending restart.
+    schema::TaskEvent lost = events::restore_failed(news.reason);
+    if (state().events().empty() || state().events().rbegin()->type() != lost.type())
+        events::append(edit(), std::move(lost), turn.wall, turn.config.task_events_max);
     if (kill_) {
         die(false, turn);
         return;
