@@ -352,10 +352,7 @@ void TaskRunner::on(const TaskRecoveryFailed& news, Turn& turn) {
     schema::TaskEvent lost = events::restore_failed(news.reason);
     if (state().events().empty() || state().events().rbegin()->type() != lost.type())
         events::append(edit(), std::move(lost), turn.wall, turn.config.task_events_max);
-    if (kill_) {
-        die(false, turn);
-        return;
-    }
+    if (kill_) return die(false, turn);
     phase_ = Lost{news.reason};
     SOMETIMES("client.task_lost_with_machine");
     edit().set_state("pending");
