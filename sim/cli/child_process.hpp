@@ -44,8 +44,8 @@ private:
 [[nodiscard]] Result<std::string> in_child_process(Duration limit,
                                                    const std::function<std::string()>& compute);
 
-// The same for a run, whose progress is printed under `name`. The report holds only the verdict and
-// the failure. An exception becomes the error.
+// The same for a run, whose progress is printed under `name`. The report holds only the verdict,
+// the failure and the omissions. An exception becomes the error.
 [[nodiscard]] Result<RunReport> run_in_child(
     const std::string& name, Duration limit,
     const std::function<RunReport(const RunProgress&)>& run);

@@ -4,7 +4,6 @@
 #include <ctime>
 #include <iostream>
 #include <map>
-#include <sstream>
 
 #include "engine/base/text.hpp"
 #include "sim/cli/child_process.hpp"
@@ -13,6 +12,7 @@
 #include "sim/cli/shrinking.hpp"
 #include "sim/scenario/scalars.hpp"
 #include "sim/scenario/vocabulary.hpp"
+#include "sim/tools/coverage/check_coverage.hpp"
 #include "sim/tools/hunt/corpus_folder.hpp"
 #include "sim/tools/hunt/search.hpp"
 #include "sim/tools/shrink/expand.hpp"
@@ -38,23 +38,6 @@ volatile std::sig_atomic_t is_interrupted = 0;
 extern "C" void interrupt_hunt(int signal) {
     is_interrupted = 1;
     std::signal(signal, SIG_DFL);
-}
-
-std::string omissions_line(const Tally& tally) {
-    std::string line;
-    for (const Omission& omission : all_omissions()) {
-        const auto [judged, omitted] = tally.share(omission);
-        line += std::to_string(judged) + " " + std::to_string(omitted) + " ";
-    }
-    return line + "\n";
-}
-
-void add_omissions(Tally& tally, const std::string& line) {
-    std::istringstream numbers{line};
-    for (const Omission& omission : all_omissions()) {
-        Tally::Share share;
-        if (numbers >> share.judged >> share.omitted) tally.count(omission, share);
-    }
 }
 
 // Runs in the child. An empty text means that the candidate is invalid.

@@ -22,6 +22,7 @@ ProofRow run_isolated(const ProofCase& path, Duration limit) {
     }
     SweepReport sum;
     sum.failure = *report;
+    sum.coverage = report->coverage;
     ProofRow row = row_of(path, sum);
     // A path that uses up its events or its simulated time never comes to rest.
     if (row.verdict == Class::budget) row.verdict = Class::liveness;

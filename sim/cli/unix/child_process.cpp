@@ -14,6 +14,7 @@
 
 #include "engine/base/text.hpp"
 #include "sim/cli/shared.hpp"
+#include "sim/tools/coverage/check_coverage.hpp"
 
 namespace drover::sim {
 namespace {
@@ -113,8 +114,9 @@ Result<RunReport> run_in_child(const std::string& name, Duration limit,
     const auto output = in_child_process(limit, [&] {
         try {
             const RunReport report = run(progress);
-            return static_cast<char>(report.verdict) + std::to_string(report.failed_at.count()) +
-                   " " + report.check + " " + report.message;
+            return omissions_line(report.coverage.checks) + static_cast<char>(report.verdict) +
+                   std::to_string(report.failed_at.count()) + " " + report.check + " " +
+                   report.message;
         } catch (const std::exception& error) {
             std::cerr << error.what();
             std::_Exit(EXIT_FAILURE);
@@ -124,6 +126,9 @@ Result<RunReport> run_in_child(const std::string& name, Duration limit,
     if (!output) return tl::unexpected{output.error()};
     std::istringstream fields{*output};
     RunReport report;
+    std::string omissions;
+    std::getline(fields, omissions);
+    add_omissions(report.coverage.checks, omissions);
     report.verdict = static_cast<Class>(fields.get());
     Duration::rep failed_at = 0;
     std::getline(fields >> failed_at >> report.check >> std::ws, report.message, '\0');

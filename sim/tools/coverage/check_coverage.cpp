@@ -102,4 +102,21 @@ schema::JsonValue omissions_as_json(const Tally& tally) {
     return all;
 }
 
+std::string omissions_line(const Tally& tally) {
+    std::string line;
+    for (const Omission& omission : all_omissions()) {
+        const auto [judged, omitted] = tally.share(omission);
+        line += std::to_string(judged) + " " + std::to_string(omitted) + " ";
+    }
+    return line + "\n";
+}
+
+void add_omissions(Tally& tally, const std::string& line) {
+    std::istringstream numbers{line};
+    for (const Omission& omission : all_omissions()) {
+        Tally::Share share;
+        if (numbers >> share.judged >> share.omitted) tally.count(omission, share);
+    }
+}
+
 }  // namespace drover::sim

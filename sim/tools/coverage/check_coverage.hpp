@@ -16,4 +16,8 @@ namespace drover::sim {
 [[nodiscard]] std::string omissions_as_text(const Tally& tally);
 [[nodiscard]] schema::JsonValue omissions_as_json(const Tally& tally);
 
+// A child process hands its omissions to its parent as one line of numbers.
+[[nodiscard]] std::string omissions_line(const Tally& tally);
+void add_omissions(Tally& tally, const std::string& line);
+
 }  // namespace drover::sim

@@ -1,8 +1,10 @@
 // Formats an upgrade plan. See plan.hpp.
 #include "engine/base/release.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/base/text.hpp"
 #include "engine/schema/json_value.hpp"
 #include "engine/views/causes/words.hpp"
+#include "sim/tools/coverage/check_coverage.hpp"
 #include "sim/tools/upgrade_plan/plan.hpp"
 
 namespace drover::sim {
@@ -64,6 +66,10 @@ std::string plan_text(const UpgradePlan& plan) {
             "  A template that renders differently can restart its task, so upgrade one node "
             "first.");
     }
+    for (const std::string& one :
+         split<std::string>(omissions_as_text(checks_of(plan.paths)), '\n')) {
+        if (!one.empty()) line(one);
+    }
     return text + "\nResult: " +
            (plan.verdict == Verdict::safe ? "The upgrade is safe on these paths. They do not cover "
                                             "what is listed under Not Run.\n"
@@ -95,7 +101,8 @@ std::string plan_json(const UpgradePlan& plan) {
                      {"warnings", list(plan.warnings)},
                      {"unrendered_jobs", list(plan.jobs_with_templates)},
                      {"changes", std::move(changes)},
-                     {"paths", std::move(paths)}},
+                     {"paths", std::move(paths)},
+                     {"not_judged", omissions_as_json(checks_of(plan.paths))}},
         true);
 }
 

@@ -4,6 +4,7 @@
 
 #include "engine/schema/json_value.hpp"
 #include "sim/scenario/vocabulary.hpp"
+#include "sim/tools/coverage/check_coverage.hpp"
 #include "sim/tools/downtime/report.hpp"
 
 namespace drover::sim {
@@ -37,8 +38,14 @@ std::string cell(const std::string& text) {
 
 }  // namespace
 
+Tally checks_of(const std::vector<ProofRow>& rows) {
+    Tally sum;
+    for (const ProofRow& row : rows) sum.add(row.checks);
+    return sum;
+}
+
 ProofRow row_of(const ProofCase& one, const SweepReport& report) {
-    ProofRow row{one.name, report.runs, Class::pass, {}, {}, {}, {}};
+    ProofRow row{one.name, report.runs, Class::pass, {}, {}, {}, {}, report.coverage.checks};
     if (!report.failure) return row;
     row.verdict = report.failure->verdict;
     row.seed = report.failure->seed;
@@ -82,6 +89,8 @@ std::string proof_as_markdown(const Proof& proof, const std::vector<ProofRow>& r
         out += " |\n";
     }
     if (comparison.scripts > 0) out += "\n" + downtime::summary_text(comparison);
+    if (const std::string omissions = omissions_as_text(checks_of(rows)); !omissions.empty())
+        out += "\n```text\n" + omissions + "```\n";
     const auto bad = rows.size() - static_cast<std::size_t>(std::ranges::count_if(rows, is_good));
     return out + "\n" +
            (bad == 0 ? "All " + std::to_string(rows.size()) + " ways hold.\n"
@@ -107,7 +116,8 @@ std::string proof_as_json(const Proof& proof, const std::vector<ProofRow>& rows,
     JsonValue::Object all{{"from", proof.from},
                           {"to", proof.to},
                           {"holds", std::ranges::all_of(rows, is_good)},
-                          {"ways", std::move(ways)}};
+                          {"ways", std::move(ways)},
+                          {"not_judged", omissions_as_json(checks_of(rows))}};
     if (comparison.scripts > 0) all.emplace_back("downtime", downtime::report_json(comparison));
     return schema::print_json(std::move(all), true) + "\n";
 }

@@ -19,7 +19,10 @@ struct ProofRow {
     std::string check;
     std::string step;  // the last timeline step before the failure, if one is known
     std::string message;
+    Tally checks{};  // what its runs have judged and left out
 };
+
+[[nodiscard]] Tally checks_of(const std::vector<ProofRow>& rows);
 
 [[nodiscard]] ProofRow row_of(const ProofCase& one, const SweepReport& report);
 // Unexplained downtime is a failure of liveness. A failed run makes the row vacuous.
