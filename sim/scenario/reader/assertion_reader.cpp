@@ -64,4 +64,20 @@ std::vector<Assertion> read_assertions(Section& section, std::string_view key) {
     return assertions;
 }
 
+std::vector<Assertion> assertions_of_forced_sites(const YAML::Node& timeline,
+                                                  const std::vector<Step>& steps) {
+    std::vector<Assertion> assertions;
+    for (std::size_t number = 0; number < timeline.size(); ++number) {
+        const YAML::Node site = timeline[number]["site"];
+        if (!site || steps[number].is_optional) continue;
+        const std::string mark = "mark(probe.site." + site.Scalar() + ")";
+        assertions.push_back({position_of(site),
+                              mark + ", so the step on line " +
+                                  std::to_string(steps[number].position.line) +
+                                  " has forced nothing; add load that reaches the site",
+                              std::nullopt, read_predicate(site, mark)});
+    }
+    return assertions;
+}
+
 }  // namespace drover::sim

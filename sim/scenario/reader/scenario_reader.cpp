@@ -499,6 +499,9 @@ void read_cluster_sections(Section& section, Scenario& scenario, const ImportedS
     }
     prepare_for_updates(scenario);
     inside(section, "check", [&](Section& check) { read_checks(check, scenario.checks); });
+    if (!section.has("timeline")) return;
+    for (Assertion& one : assertions_of_forced_sites(section.child("timeline"), scenario.timeline))
+        scenario.checks.sometimes.push_back(std::move(one));
 }
 
 // A file that was written for an earlier release leaves out the level that was its default. An

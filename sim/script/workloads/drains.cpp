@@ -21,6 +21,12 @@ void Drains::wish(World& world, std::uint32_t node, const DrainWish& wish) {
     ask(world, node, wishes_);
 }
 
+std::string Drains::unfinished() const {
+    if (asked_.empty()) return {};
+    const std::string& error = asked_.begin()->second.error;
+    return "a drain request is not acknowledged yet" + (error.empty() ? "" : ": " + error);
+}
+
 void Drains::ask(World& world, std::uint32_t node, std::uint64_t number) {
     const auto asked = asked_.find(node);
     if (asked == asked_.end() || asked->second.number != number) return;
@@ -59,6 +65,7 @@ void Drains::answered(World& world, std::uint32_t node, std::uint64_t number,
         asked_.erase(asked);
         return;
     }
+    if (answer.response) asked->second.error = answer.response->failure().message();
     // A node may still register. One that was purged, or belongs to other servers, never does.
     if (answer.response &&
         static_cast<Errc>(answer.response->failure().code()) == Errc::not_found &&

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <string>
 
 #include "engine/base/prng.hpp"
 #include "engine/base/time.hpp"
@@ -26,14 +27,15 @@ public:
     // The newest wish counts.
     void wish(World& world, std::uint32_t node, const DrainWish& wish);
 
-    // Nothing that was wished for is still to be noted.
-    [[nodiscard]] bool settled() const { return asked_.empty(); }
+    // Describes a request that no server has acknowledged yet, or returns an empty string.
+    [[nodiscard]] std::string unfinished() const;
 
 private:
     struct Asked {
         DrainWish wish;
         std::uint64_t number{};
         int times_not_found{};
+        std::string error{};  // of the latest response
     };
     void ask(World& world, std::uint32_t node, std::uint64_t number);
     void answered(World& world, std::uint32_t node, std::uint64_t number, const Answer& answer);

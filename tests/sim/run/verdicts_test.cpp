@@ -6,6 +6,7 @@
 
 #include "sim/run/run.hpp"
 #include "sim/run/scenario_file.hpp"
+#include "sim/run/sweep.hpp"
 
 namespace drover::sim {
 namespace {
@@ -74,6 +75,30 @@ TEST(UnfinishedStep, a_fault_that_meets_no_target_fails_the_run) {
     expect_unfinished(down + "{at: 9s, do: finalize, target: server(1)}", "no effect");
     expect_unfinished(down + "{at: 9s, do: kill, target: [leader, node(1)]}", "did not exist");
     expect_unfinished("{at: 0s, do: change-templates, job: web}", "no effect");
+}
+
+TEST(UnfinishedStep, a_fault_site_that_never_fires_fails_the_sweep) {
+    const auto sweep_with = [](const std::string& step) {
+        const auto scenario = read_scenario(
+            "format: sim/1\nname: site\n" + small_cluster("{at: 0s, do: force, " + step + "}"),
+            "site.yaml");
+        return sweep(scenario.value(), {1, verdict_seeds}, {}).failure;
+    };
+    const auto failure = sweep_with("site: drain-cut");
+    ASSERT_TRUE(failure);
+    EXPECT_EQ(failure->verdict, Class::vacuous);
+    EXPECT_TRUE(failure->message.contains("has forced nothing")) << failure->message;
+    EXPECT_FALSE(sweep_with("site: drain-cut, optional: true"));
+    EXPECT_FALSE(sweep_with("site: plan-rejected, p: 100%"));
+}
+
+TEST(UnfinishedStep, a_drain_that_the_servers_refuse_names_their_reason) {
+    expect_verdict(R"yaml(
+cluster: {servers: {count: 1, level: 1}, nodes: [{count: 1}]}
+timeline: [{at: 5s, do: drain, target: node(1)}]
+phases: [{name: chaos, for: 10s}, {name: liveness, converge: 10s}]
+)yaml",
+                   Class::liveness, "converge", "this needs feature level 2");
 }
 
 TEST(RepeatedStep, is_done_with_its_first_whole_round) {
