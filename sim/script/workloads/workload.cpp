@@ -134,8 +134,12 @@ void Workload::stop_job(World& world, const std::string& job, bool purge) {
 void Workload::create_names(World& world, const JobLoad& load) {
     const auto create = [&](auto request, const std::string& name) {
         if (name == "default" || name == "all") return;
-        world.requests.ask(world, std::nullopt, pick_server(world), request(name, true),
-                           job_timeout, [](World&, const Answer&) {});
+        // A follower finds the request that an entry answers by its ID.
+        Prng ids = prng_.stream(name, ++name_requests_);
+        const auto named = std::make_shared<schema::Request>(*request(name, true));
+        named->set_request_id(Uuid::mint(world.wall(), ids).raw());
+        world.requests.ask(world, std::nullopt, pick_server(world), named, job_timeout,
+                           [](World&, const Answer&) {});
     };
     create(namespace_request, load.namespace_);
     create(pool_request, load.pool);

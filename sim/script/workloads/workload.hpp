@@ -103,6 +103,7 @@ private:
 
     const Scenario* scenario_;
     Prng prng_;
+    std::uint64_t name_requests_ = 0;  // for namespaces and node pools
     std::vector<JobState> jobs_;
     std::vector<RegisterClient> clients_;
     std::map<std::uint32_t, std::vector<Operation>> histories_;
