@@ -117,9 +117,9 @@ std::string_view ElectionTiming::resignation_fault(const Member& member, const r
     if (member.members_changed_at > since) return {};
     const auto has_majority = [&](const std::set<raft::RaftId>& voters) {
         const auto count = std::ranges::count_if(voters, [&](raft::RaftId id) {
-            const auto answer = member.answered_at.find(id);
+            const auto answer = member.responded_at.find(id);
             return id == after.id() ||
-                   (answer != member.answered_at.end() && answer->second > since);
+                   (answer != member.responded_at.end() && answer->second > since);
         });
         return voters.empty() || 2 * count > std::ssize(voters);
     };
@@ -135,9 +135,9 @@ std::string_view ElectionTiming::silence_fault(const Member& member, const raft:
         return "starts no election although it has heard no leader for two election timeouts";
     if (!after.leads()) return {};
     for (const raft::RaftId voter : member.members.voters) {
-        const auto told = member.told_at.find(voter);
+        const auto sent = member.sent_at.find(voter);
         const Instant latest = std::max(member.members_changed_at,
-                                        told == member.told_at.end() ? Instant{} : told->second);
+                                        sent == member.sent_at.end() ? Instant{} : sent->second);
         if (voter != after.id() && member.now - latest >= timeout)
             return "leads, and has sent a follower nothing for an election timeout";
     }
@@ -164,19 +164,19 @@ void ElectionTiming::remember_step(Member& member, const raft::Raft& after,
 
     if (has_changed) {
         member.elected_at = member.now;
-        member.answered_at.clear();
+        member.responded_at.clear();
     }
     if (has_changed || member.members != after.conf()) {
         member.members = after.conf();
         member.members_changed_at = member.now;
     }
     for (const auto& [follower, term] : member.followers) {
-        if (term == after.term()) member.answered_at[follower] = member.now;
+        if (term == after.term()) member.responded_at[follower] = member.now;
     }
     for (const server::Effect& effect : effects) {
         const raft::Message* const message = raft_message_in(effect);
         if (message != nullptr && has_body<raft::MsgApp, raft::MsgHeartbeat>(*message))
-            member.told_at[message->to] = member.now;
+            member.sent_at[message->to] = member.now;
     }
 }
 

@@ -34,7 +34,7 @@ private:
         Instant elected_at{};
         raft::ConfState members;
         Instant members_changed_at{};
-        std::map<raft::RaftId, Instant> answered_at, told_at;
+        std::map<raft::RaftId, Instant> responded_at, sent_at;
         // These describe the inputs of the step in progress.
         std::vector<raft::Term> leaders;  // of the messages of leaders
         std::vector<std::pair<raft::RaftId, raft::Term>> followers;

@@ -16,7 +16,7 @@ TaskChecker::TaskChecker() = default;
 TaskChecker::TaskChecker(const TaskChecker& other) = default;
 TaskChecker::~TaskChecker() = default;
 
-// A node must be followed from its start, when nobody knows yet what will be placed on it. So every
+// A node must be followed from its start, when its later allocations are still unknown. So every
 // node is followed if the scenario touches anything.
 void TaskChecker::choose_nodes(World& world) {
     constexpr std::size_t sampled_nodes_max = 64;

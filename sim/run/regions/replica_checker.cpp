@@ -85,7 +85,7 @@ void ReplicaChecker::check_tokens(const SimulatedRegion& region, const state::St
         const auto created = history_.tokens.find(token->name());
         if (created != history_.tokens.end() && !created->second.may_be_deleted && !may_go_back)
             region.world->fail("replication",
-                               "token " + token->name() + " is gone, but nobody has deleted it");
+                               "token " + token->name() + " is gone, but no request deleted it");
     }
     for (const auto& token : region.latest.tables().of<state::AclTokens>().all()) {
         const Uuid accessor = state::AclTokens::key(*token);
