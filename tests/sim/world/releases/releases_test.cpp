@@ -6,6 +6,7 @@
 
 #include <filesystem>
 
+#include "engine/state/features.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/scenario_file.hpp"
 #include "tests/long_form.hpp"
@@ -105,6 +106,26 @@ cluster:
 phases: [{name: chaos, for: 5s}]
 )",
                 1);
+}
+
+// The swarm draws only what the previous release offers.
+TEST(PreviousOfOtherReleases, is_drawn_by_the_swarm_of_everything) {
+    const std::string previous{state::find_feature_level(state::newest_level - 1)->release};
+    if (sanitized || std::ranges::count(releases(), previous) == 0)
+        GTEST_SKIP() << "it needs `make engine RELEASE=" << previous << "`, and no sanitizer";
+    const auto scenario = read_scenario(
+        "format: sim/1\nname: previous\nbudget: {sim: 2h}\nswarm: {draw: everything, releases: [" +
+            previous + "]}",
+        "previous.yaml");
+    ASSERT_TRUE(scenario) << scenario.error().message;
+    std::uint64_t older_entries = 0;
+    for (std::uint64_t seed = 1; seed <= quick_or_long<std::uint64_t>(6, 60); ++seed) {
+        const RunReport report = run(*scenario, seed, nullptr);
+        ASSERT_TRUE(report.as_expected) << "seed " << seed << ": " << report.message;
+        older_entries +=
+            report.coverage.checks.share(omission_named("entries-of-releases")).omitted;
+    }
+    EXPECT_GT(older_entries, 0U);
 }
 
 INSTANTIATE_TEST_SUITE_P(TodaysAndBuilt, OtherReleases, testing::ValuesIn(releases()),
