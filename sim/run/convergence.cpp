@@ -4,8 +4,10 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
+#include "engine/client/records/records.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/evaluation.pb.h"
@@ -227,6 +229,26 @@ std::string no_orphans(const Sight& sight) {
     return {};
 }
 
+// An agent's disk would fill up with the records of what it has forgotten.
+std::string leftover_record(const NodeProcess& node) {
+    namespace records = client::records;
+    if (!node.agent_runs() || !node.release().empty()) return {};
+    std::set<std::string> used_jobs;
+    const NodeDisk::Records& stored = node.disk.records();
+    for (const auto& [key, value] : stored) {
+        const std::optional<Uuid> id = records::allocation_of(key);
+        if (!id) continue;
+        if (!node.progress(*id)) return node.name() + " keeps a record of allocation " + id->text();
+        if (node.disk.has_damaged(*id)) return {};  // the name of its job may be lost
+        if (key == records::job_name_key(*id)) used_jobs.insert(records::job_key(*value));
+    }
+    for (const auto& [key, value] : stored) {
+        if (key.starts_with(records::job_key("")) && !used_jobs.contains(key))
+            return node.name() + " keeps the record of a job that none of its allocations has";
+    }
+    return {};
+}
+
 }  // namespace
 
 Convergence::Standing Convergence::standing_of(const World& world, std::uint64_t applied_index) {
@@ -245,7 +267,7 @@ std::string Convergence::missing(const World& world, bool in_full) {
     if (auto reason = servers_agree(world, *leader); !reason.empty()) return reason;
     if (!world.part<Members>().settled()) return "a membership change is not acknowledged yet";
     if (!world.part<DiskFaults>().are_repaired()) return "a damaged server is not repaired yet";
-    if (!world.part<Drains>().settled()) return "a drain request is not acknowledged yet";
+    if (auto reason = world.part<Drains>().unfinished(); !reason.empty()) return reason;
     if (!world.part<ClusterImport>().settled()) return "an import is not released yet";
     if (!world.part<Rollouts>().settled()) return "an operator's request is still pending";
     if (!world.part<Workload>().settled()) return "a job's registration is not acknowledged yet";
@@ -268,6 +290,7 @@ std::string Convergence::missing(const World& world, bool in_full) {
     }
     for (const auto& node : world.nodes) {
         if (auto reason = node.directories.leftover(world); !reason.empty()) return reason;
+        if (auto reason = leftover_record(node); !reason.empty()) return reason;
     }
     settled_ = standing;
     return {};

@@ -1,5 +1,6 @@
 #include "sim/checks/data/restore_checker.hpp"
 
+#include "engine/state/features.hpp"
 #include "sim/checks/decisions/committed_states.hpp"
 #include "sim/model/access/restore.hpp"
 #include "sim/script/workloads/tenants/stored_objects.hpp"
@@ -21,6 +22,11 @@ void check_restore(World& world, const state::StateView& snapshot, std::uint64_t
         if (!fault.empty())
             world.fail("restore", "the restored table " + std::string{table.name} + " " + fault);
     }
+    // A node may hold a later state of an allocation, and takes only one that counts as newer.
+    const auto is_sent = [&](const auto& row) { return row->body.alloc_modify_index() == index; };
+    if (old->feature_level() >= state::reindexing_level &&
+        !std::ranges::all_of(restored->allocations(), is_sent))
+        world.fail("restore", "a restored allocation is not sent to its node");
     if (restored->feature_level() != old->feature_level())
         world.fail("restore", "the restore has changed the feature level");
 }

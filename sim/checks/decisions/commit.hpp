@@ -16,6 +16,15 @@
 
 namespace drover::sim {
 
+// Returns how far the clocks can have been off.
+[[nodiscard]] inline Duration clock_error_of(const World& world) {
+    Duration error{};
+    for (Endpoint machine = 0; machine < world.hardware.size(); ++machine)
+        error += world.hardware[machine].clock.stepped_back() +
+                 std::chrono::abs(world.wall(machine) - world.wall());
+    return error;
+}
+
 struct Commit {
     World& world;
     const schema::Entry& entry;
@@ -26,24 +35,18 @@ struct Commit {
     std::uint32_t leader{};
     Instant proposed_at{};                        // by the leader's monotonic clock
     std::optional<Instant> forced_collection_at;  // the latest `system gc`
-    std::string_view refusal;                     // empty if the entry has taken effect
-    const state::Changes& changes;                // from which a server wakes its blocking queries
-    bool is_touched{};                            // see Sampler
-    mutable std::size_t rows_read{};              // by rules that pass over a job or a table
+    Instant storage_changed_at{};     // the latest earlier entry about CSI or the status of a node
+    std::string_view refusal;         // empty if the entry has taken effect
+    const state::Changes& changes;    // from which a server wakes its blocking queries
+    bool is_touched{};                // see Sampler
+    mutable std::size_t rows_read{};  // by rules that pass over a job or a table
 
     // No user and no node has asked for the entry.
     [[nodiscard]] bool is_automatic() const {
         return entry.actor().kind() == schema::Actor::SERVER;
     }
     [[nodiscard]] WallTime time() const { return WallTime{entry.wall_ns()}; }
-    // Returns how far the clocks can have been off.
-    [[nodiscard]] Duration clock_error() const {
-        Duration error{};
-        for (Endpoint machine = 0; machine < world.hardware.size(); ++machine)
-            error += world.hardware[machine].clock.stepped_back() +
-                     std::chrono::abs(world.wall(machine) - world.wall());
-        return error;
-    }
+    [[nodiscard]] Duration clock_error() const { return clock_error_of(world); }
     // The time has come. A date that lies over a minute ahead may be from a wrong clock, and a
     // leader then counts elapsed time instead. It cannot be further ahead than the clocks were off.
     [[nodiscard]] bool has_reached(std::int64_t date) const {
@@ -87,6 +90,7 @@ void check_allocation_writes(const Commit& commit);
 void check_evaluation_changes(const Commit& commit);
 void check_fields(const Commit& commit, const google::protobuf::Message* was,
                   const google::protobuf::Message& now);
+void check_effects(const Commit& commit);
 void check_storage_changes(const Commit& commit);
 void check_records(const Commit& commit);
 void check_watches(const Commit& commit);

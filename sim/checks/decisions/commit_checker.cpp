@@ -82,6 +82,8 @@ void CommitChecker::follow(World& world, const state::StateView& view, std::uint
         return judge(world, index, entry, proposal, is_touched);
     });
     if (!is_judged && entry.has_change_scheduler_configuration()) hold_ = {};
+    if (entry.has_change_csi() || entry.has_change_node_status() || entry.has_register_node())
+        storage_changed_at_ = world.now();
 }
 
 std::size_t CommitChecker::judge(World& world, std::uint64_t index, const schema::Entry& entry,
@@ -106,13 +108,14 @@ std::size_t CommitChecker::judge(World& world, std::uint64_t index, const schema
                         proposal.leader,
                         proposal.at,
                         forced_collection_at_,
+                        storage_changed_at_,
                         result.error.message,
                         result.changes,
                         is_touched};
-    for (const auto rules :
-         {check_allocation_changes, check_deployment_changes, check_job_changes, check_node_changes,
-          check_collection, check_allocation_writes, check_evaluation_changes,
-          check_storage_changes, check_records, check_watches, check_moves, check_quota_records})
+    for (const auto rules : {check_allocation_changes, check_deployment_changes, check_job_changes,
+                             check_node_changes, check_collection, check_allocation_writes,
+                             check_evaluation_changes, check_storage_changes, check_records,
+                             check_watches, check_moves, check_quota_records, check_effects})
         rules(commit);
     hold_.check(commit);
     // The search for an entry's changes passes over each table, some rows at a time.

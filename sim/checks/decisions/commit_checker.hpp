@@ -50,6 +50,7 @@ private:
         before_step_;  // each server's applied and last index
     std::set<state::JobKey> early_launches_;
     std::optional<Instant> forced_collection_at_;
+    Instant storage_changed_at_{};
     HoldChecker hold_;
 };
 

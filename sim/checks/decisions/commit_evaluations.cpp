@@ -1,4 +1,5 @@
-// Judges what `eval status` and the summaries show of evaluations. See commit.hpp.
+// Judges when evaluations are created, and what `eval status` and the summaries show of them. See
+// commit.hpp.
 #include <algorithm>
 
 #include "engine/schema/evaluation.pb.h"
@@ -51,9 +52,38 @@ void check_queued(const Commit& commit, const schema::Evaluation& now, const aut
     }
 }
 
+// No timer looks at every job, so an entry that leaves work for the scheduler must ask for it.
+void require_evaluation(const Commit& commit, const state::AllocationRow& row, const char* cause) {
+    const state::JobKey key = state::job_of(row);
+    const auto has_job = [&](const state::StateView& view) { return view.job(key) != nullptr; };
+    const auto is_pending = [](const auto& one) { return one->status() == "pending"; };
+    commit.require("records",
+                   !std::ranges::all_of(commit.bases, has_job) ||
+                       std::ranges::any_of(commit.after.waiting_evaluations_of(key), is_pending),
+                   row.body.name(), cause + std::string{", but its job gets no evaluation"});
+}
+
+void check_work_is_evaluated(const Commit& commit) {
+    commit.for_each_change<state::Allocations>([&](const auto& was, const auto& now) {
+        if (!was || !now || was->server_terminal()) return;
+        if (now->body.desired_status() == "evict") require_evaluation(commit, *now, "is preempted");
+        const auto before = was->body.desired_transition(), after = now->body.desired_transition();
+        if ((after.migrate() && !before.migrate()) || (after.reschedule() && !before.reschedule()))
+            require_evaluation(commit, *now, "is to be replaced");
+    });
+    commit.for_each_change<state::Nodes>([&](const auto& was, const auto& now) {
+        if (!was || was->status() != "ready" || (now && now->status() != "down")) return;
+        for (const auto& row : commit.after.allocations_on(state::to_uuid(was->id()))) {
+            if (!row->terminal() && commit.bases.front().allocation(row->id))
+                require_evaluation(commit, *row, "has lost its node");
+        }
+    });
+}
+
 }  // namespace
 
 void check_evaluation_changes(const Commit& commit) {
+    check_work_is_evaluated(commit);
     commit.for_each_change<state::Evaluations>([&](const auto& was, const auto& now) {
         if (!now) return;
         const std::string subject =

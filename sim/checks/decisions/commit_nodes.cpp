@@ -64,6 +64,20 @@ void check_missed_heartbeat(const Commit& commit, const schema::Node& now) {
                    "is " + now.status() + ", which does not fit the lost_after of its allocations");
 }
 
+// "A node that returns is `initializing` ... until it has reported the ones that it has."
+void check_return(const Commit& commit, const schema::Node& now) {
+    const Uuid id = state::to_uuid(now.id());
+    const auto may_be_ready = [&](const state::StateView& view) {
+        const state::NodePtr node = view.node(id);
+        if (!node || node->status() == "ready") return true;
+        return node->status() != "disconnected" &&
+               (node->last_alloc_update_index() > node->last_missed_heartbeat_index() ||
+                std::ranges::all_of(view.allocations_on(id), &state::AllocationRow::terminal));
+    };
+    commit.require("heartbeat", std::ranges::any_of(commit.bases, may_be_ready), now.name(),
+                   "is ready before it has reported its allocations");
+}
+
 // `node status` shows an event for each drain and each missed heartbeat.
 void check_node_history(const Commit& commit, const schema::Node& was, const schema::Node& now) {
     const auto require = commit.rules_for("records", now.name());
@@ -120,6 +134,7 @@ void check_node_changes(const Commit& commit) {
                        now->scheduling_eligibility() == eligibility &&
                            now->has_drain_strategy() == was->has_drain_strategy(),
                        now->name(), "loses its eligibility setting or its drain");
+        if (was->status() != "ready" && now->status() == "ready") check_return(commit, *now);
         if (commit.is_automatic() && commit.entry.has_change_node_status() &&
             was->status() != now->status())
             check_missed_heartbeat(commit, *now);

@@ -1,18 +1,20 @@
 // Judges whether the stored allocations say what plans and nodes have said. See commit.hpp.
 #include <algorithm>
 
+#include "engine/state/features.hpp"
 #include "sim/checks/decisions/commit.hpp"
 #include "sim/checks/decisions/model_reader.hpp"
 #include "sim/checks/decisions/plan_checker.hpp"
+#include "sim/model/access/messages.hpp"
 
 namespace drover::sim {
 namespace {
 
+using model::access::are_equal;
+
 bool has_same_states(const schema::Allocation& one, const schema::Allocation& other) {
-    const auto brief = [](const schema::TaskState& task) {
-        return std::tuple{task.state(), task.restarts(), task.finished_at(), task.events_size()};
-    };
-    return std::ranges::equal(one.task_states(), other.task_states(), {}, brief, brief);
+    return std::ranges::equal(one.task_states(), other.task_states(),
+                              [](const auto& a, const auto& b) { return are_equal(a, b); });
 }
 
 class AllocationWrite {
@@ -42,6 +44,11 @@ public:
         require(now_->desired_status() == was_->desired_status() &&
                     now_->deployment_status().canary() == was_->deployment_status().canary(),
                 "takes the servers' fields from a report");
+        require(!written_.has_check_results() ||
+                    commit_.after.feature_level() < state::serving_level ||
+                    (now_->has_check_results() &&
+                     now_->check_results().pass() == written_.check_results().pass()),
+                "lacks the reported results of its checks");
         require(now_->modify_time() == (written_.modify_time() != 0 ? written_.modify_time()
                                                                     : commit_.entry.wall_ns()),
                 "has a wrong modify time");
@@ -65,6 +72,9 @@ public:
         require(
             now_->create_index() == index() && now_->create_time() != 0 && now_->modify_time() != 0,
             "lacks its create index or its times");
+        require(are_equal(now_->metrics(), written_.metrics()) &&
+                    are_equal(now_->reschedule_tracker(), written_.reschedule_tracker()),
+                "has other metrics or reschedule events than in its plan");
         require(now_->desired_status() == "run" && now_->client_status() == "pending",
                 "does not begin as pending");
         require(node && node->name() == now_->node_name() &&
@@ -94,8 +104,14 @@ private:
         require(has_same_states(*now_, *was_) &&
                     now_->report_sequence() == was_->report_sequence() &&
                     now_->service_sequence() == was_->service_sequence() &&
-                    now_->network_status().address() == was_->network_status().address(),
+                    now_->restart_wish() == was_->restart_wish() &&
+                    now_->has_check_results() == was_->has_check_results() &&
+                    are_equal(now_->check_results(), was_->check_results()) &&
+                    are_equal(now_->network_status(), was_->network_status()),
                 "loses its node's report to a plan");
+        require(now_->client_description() == was_->client_description() ||
+                    now_->client_status() == "unknown" || now_->client_status() == "lost",
+                "gets another description of its status from a plan");
         require(now_->client_status() == was_->client_status() || now_->desired_status() != "run" ||
                     now_->client_status() == "unknown" || now_->client_status() == "lost",
                 "gets another client status from a plan");

@@ -90,6 +90,47 @@ void check_csi_result(const Commit& commit, const schema::CsiOperation& operatio
                 "differs from the plugin's response");
 }
 
+void check_attachment(const Commit& commit, const schema::CsiAttachment& now) {
+    const bool is_granted =
+        std::ranges::count(now.claims(), schema::CsiClaim::GRANTED, &schema::CsiClaim::state) != 0;
+    commit.require("volumes", !is_granted || now.state() != schema::CsiAttachment::DETACHED,
+                   "volume " + now.volume_id(), "has a granted claim, but is not being attached");
+}
+
+bool has_healthy_plugin(const state::StateView& view, const std::string& node,
+                        const std::string& plugin) {
+    const auto row = view.find<state::CsiNodes>(state::to_uuid(node));
+    return row && std::ranges::any_of(row->plugins(), [&](const schema::CsiInfo& one) {
+               return one.plugin_id() == plugin && one.healthy();
+           });
+}
+
+// The plugins that this attachment needs are there, and have reported no error.
+bool can_be_mounted(const state::StateView& view, const schema::CsiAttachment& one,
+                    const std::string& plugin) {
+    const bool has_controller = one.state() == schema::CsiAttachment::ATTACHED ||
+                                has_healthy_plugin(view, one.controller_id(), plugin);
+    return has_healthy_plugin(view, one.node_id(), plugin) && has_controller &&
+           one.node_error().empty() && one.controller_error().empty();
+}
+
+// "An allocation fails after 10 minutes of waiting for plugins alone." A plugin that has recovered
+// within the last retries may come too late.
+void check_mount_timeout(const Commit& commit, const state::AllocationRow& row) {
+    if (commit.world.now() - commit.storage_changed_at < std::chrono::minutes{3}) return;
+    bool has_cause = false;
+    const schema::AllocatedResources resources = row.body.unpack().allocated_resources();
+    for (const schema::VolumeBinding& binding : resources.shared().volumes()) {
+        if (!binding.has_csi()) continue;
+        const auto attachment = commit.before.find<state::CsiAttachments>(
+            {{row.job->namespace_(), binding.csi().volume_id()}, row.node_id});
+        has_cause = has_cause || !attachment ||
+                    !can_be_mounted(commit.before, *attachment, binding.csi().plugin_id());
+    }
+    commit.require("volumes", has_cause, row.body.name(),
+                   "gives up on its CSI volumes, although their plugins work");
+}
+
 }  // namespace
 
 void check_storage_changes(const Commit& commit) {
@@ -101,6 +142,15 @@ void check_storage_changes(const Commit& commit) {
     commit.for_each_change<state::CsiOperations>([&](const auto&, const auto& now) {
         if (now && now->has_result()) check_csi_result(commit, *now);
     });
+    commit.for_each_change<state::CsiAttachments>([&](const auto&, const auto& now) {
+        if (now) check_attachment(commit, *now);
+    });
+    for (const schema::Allocation& report : commit.entry.update_allocations().allocations()) {
+        if (report.client_status() != "failed") continue;
+        const state::AllocationPtr was = commit.before.allocation(state::to_uuid(report.id()));
+        if (was && !was->terminal() && report.SerializeAsString().contains("were not mounted"))
+            check_mount_timeout(commit, *was);
+    }
     commit.for_each_change<state::HostVolumes>([&](const auto& was, const auto& now) {
         if (now) check_host_volume(commit, was.get(), *now);
     });

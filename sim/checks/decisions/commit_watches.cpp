@@ -118,7 +118,22 @@ std::size_t check_all_woken(const Commit& commit) {
         if (now->body.alloc_modify_index() == index) watches.emplace_back("node_work", node);
         check_woken(commit, "allocations", now->job->namespace_(), watches, asked);
     });
+    if (commit.before.scheduler_configuration() != commit.after.scheduler_configuration())
+        check_woken(commit, "settings", "", {{"scheduler_configuration", {}}}, asked);
     return asked.size();
+}
+
+// The event stream, the leader's watchers and all other queries learn of a row from this list.
+void check_listed_changes(const Commit& commit) {
+    state::for_each_plain_kind([&]<class Kind>(Kind) {
+        if (Kind::name == state::JobVersions::name) return;  // they count as changes of their job
+        std::set<typename Kind::Key> listed;
+        for (const auto& row : commit.changes.of<Kind>()) listed.insert(Kind::key(*row));
+        commit.for_each_change<Kind>([&](const auto& was, const auto& now) {
+            commit.require("readers", listed.contains(Kind::key(now ? *now : *was)), Kind::name,
+                           "has a changed row that wakes no reader");
+        });
+    });
 }
 
 }  // namespace
@@ -126,6 +141,7 @@ std::size_t check_all_woken(const Commit& commit) {
 // The index of a job's query depends on all its rows, which the rules before have counted.
 void check_watches(const Commit& commit) {
     commit.world.part<ModelReader>().sample(commit.world, "watches", false, [&] {
+        check_listed_changes(commit);
         return 30 * check_all_woken(commit) + 10 * commit.rows_read;
     });
 }

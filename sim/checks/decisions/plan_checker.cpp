@@ -4,9 +4,11 @@
 #include <array>
 #include <utility>
 
+#include "engine/base/duration.hpp"
 #include "engine/schema/node_pool.pb.h"
 #include "engine/schema/objects/placement_batch.hpp"
 #include "engine/schema/objects/placement_scores.hpp"
+#include "sim/checks/decisions/commit.hpp"
 #include "sim/checks/decisions/model_reader.hpp"
 #include "sim/checks/decisions/records_text.hpp"
 #include "sim/checks/sampling/sampler.hpp"
@@ -95,6 +97,19 @@ std::size_t sample_changes(World& world, model::PlanCase& plan, bool is_touched)
     return work * (1 + sample.size()) + 200 * plan.placed.size();
 }
 
+// The leader counts the delay in elapsed time, and its clocks may have drifted or jumped since.
+void check_delay(World& world, const server::ComputePlan& order) {
+    const schema::Evaluation& evaluation = *order.evaluation;
+    if (evaluation.wait_until() == 0) return;
+    world.judge("reschedule");
+    const Duration delay{evaluation.wait_until() - evaluation.create_time()};
+    const Duration early = WallTime{evaluation.wait_until()} - order.wall;
+    if (early > delay / 10 + clock_error_of(world) && early > Duration{})
+        world.fail("reschedule", "the " + evaluation.triggered_by() + " evaluation of job " +
+                                     evaluation.job_id() + " runs " + duration_text(early) +
+                                     " before its time");
+}
+
 }  // namespace
 
 std::vector<schema::Allocation> placements_in(const schema::Plan& plan) {
@@ -121,6 +136,7 @@ void PlanChecker::server_stepped(World& world, const ServerProcess& server,
             world.omits("plans-of-releases", !server.release().empty()))
             continue;
         orders_.emplace(std::pair{server.number(), order->work}, *order);
+        check_delay(world, *order);
         check_turn(world, server, *order);
     }
 }

@@ -5,6 +5,7 @@
 
 #include "sim/model/jobs/failures.hpp"
 #include "sim/model/jobs/plan_review.hpp"
+#include "sim/model/jobs/updates.hpp"
 #include "sim/model/placement/conditions.hpp"
 #include "sim/model/placement/placer.hpp"
 
@@ -39,6 +40,16 @@ std::string wrong_metrics(const PlanCase& plan, const schema::Job& job,
     return {};
 }
 
+bool runs_somewhere(const PlanCase& plan, const std::string& group) {
+    const auto goes_on = [&](const Instance& one) {
+        const Host* const host = plan.fleet.host_of(one);
+        return one->task_group() == group && one.is_live() && !plan.stops(one) &&
+               plan.records.is_current(one) && host != nullptr && takes_work(*host->node);
+    };
+    return std::ranges::any_of(plan.placed, goes_on) ||
+           std::ranges::any_of(plan.records.instances, goes_on);
+}
+
 std::string wrong_failure(const PlanCase& plan, const schema::AllocMetricPair& failure) {
     const schema::AllocMetric& metrics = failure.value();
     if (find_group(*plan.records.job, failure.key()) == nullptr) return "names no group";
@@ -47,6 +58,9 @@ std::string wrong_failure(const PlanCase& plan, const schema::AllocMetricPair& f
             return "does not name its quota";
         if (metrics.nodes_evaluated() == 0) return {};
     }
+    if (is_per_node(*plan.records.job) && metrics.nodes_exhausted() == 0 &&
+        metrics.quota_exhausted().empty() && runs_somewhere(plan, failure.key()))
+        return "counts the nodes that its constraints rule out";
     for (const schema::IntPair& dimension : metrics.dimension_exhausted()) {
         if (dimension.key() != "cpu" && dimension.key() != "memory") continue;
         const auto has_amount = [&](const auto& task) {
@@ -125,6 +139,11 @@ std::string wrong_annotation(const PlanCase& plan, const schema::DesiredUpdates&
             return !one->preempted_allocations().empty();
         }))
         return "preemptions";
+    if (shown.disconnect() < count_in(plan.updated, group, [&](const Instance& one) {
+            return one.is("unknown") && !before(one).is("unknown") && !away_since(before(one)) &&
+                   one->previous_allocation().empty();
+        }))
+        return "disconnects";
     if (is_per_node(*plan.records.job)) return {};
     // Whatever is live and stays as it is counts as ignored.
     if (shown.ignore() + shown.destructive_update() + shown.in_place_update() <
@@ -134,11 +153,6 @@ std::string wrong_annotation(const PlanCase& plan, const schema::DesiredUpdates&
                    !one.must_migrate();
         }))
         return "unchanged allocations";
-    if (shown.disconnect() < count_in(plan.updated, group, [&](const Instance& one) {
-            return one.is("unknown") && !before(one).is("unknown") && !away_since(before(one)) &&
-                   one->previous_allocation().empty();
-        }))
-        return "disconnects";
     if (shown.reconnect() < count_in(plan.updated, group, [&](const Instance& one) {
             return away_since(before(one)) && !away_since(one);
         }))
@@ -151,7 +165,13 @@ std::string wrong_annotation(const PlanCase& plan, const schema::DesiredUpdates&
     return {};
 }
 
-std::string wrong_follow_up(const schema::Evaluation& own, const schema::Evaluation& next) {
+std::string wrong_follow_up(const PlanCase& plan, const schema::Evaluation& next) {
+    const schema::Evaluation& own = plan.output.evaluation();
+    const auto names_it = [&](const Instance& one) { return one->followup_eval_id() == next.id(); };
+    // A plan that stops the failed allocation, as for an update, writes nothing else of it.
+    if (next.triggered_by() == "alloc-reschedule" && plan.output.plan().stops().empty() &&
+        std::ranges::none_of(plan.updated, names_it))
+        return "is not named by the allocation that it is to replace";
     if (next.previous_eval() != own.id()) return "does not name its predecessor";
     if (next.job_id() != own.job_id() || next.namespace_() != own.namespace_() ||
         next.type() != own.type() || next.priority() != own.priority())
@@ -159,6 +179,28 @@ std::string wrong_follow_up(const schema::Evaluation& own, const schema::Evaluat
     return (next.status() == "blocked" ? own.blocked_eval() : own.next_eval()).empty()
                ? "is not named by its predecessor"
                : "";
+}
+
+// Without a deployment, only an evaluation after the stagger takes the update of a system job on.
+bool leaves_update_behind(const PlanCase& plan) {
+    const JobRecords& records = plan.records;
+    const auto is_next_step = [](const schema::Evaluation& one) {
+        return one.triggered_by() == "rolling-update" && one.status() == "pending";
+    };
+    if (records.job->type() != "system" || plan.output.plan().has_deployment() ||
+        (records.deployment && !records.deployment_is("successful")) ||
+        !plan.output.evaluation().failed_tg_allocs().empty() ||
+        std::ranges::any_of(plan.output.created(), is_next_step) ||
+        std::ranges::any_of(records.waiting, [&](const auto& one) {
+            return is_next_step(*one) && one->id() != plan.output.evaluation().id();
+        }))
+        return false;
+    return std::ranges::any_of(records.instances, [&](const Instance& one) {
+        const Host* const host = plan.fleet.host_of(one);
+        return one.is_live() && !plan.stops(one) && host != nullptr && takes_work(*host->node) &&
+               !away_since(one) && records.group_for(one) != nullptr &&
+               !has_same_tasks(*one.job, *records.job, one->task_group());
+    });
 }
 
 }  // namespace
@@ -191,7 +233,7 @@ void review_explanation(const PlanCase& plan, Findings& findings) {
         note("the plan of group " + shown.group() + " miscounts its",
              wrong_annotation(plan, shown));
     for (const schema::Evaluation& next : plan.output.created()) {
-        note("the " + next.triggered_by() + " evaluation", wrong_follow_up(evaluation, next));
+        note("the " + next.triggered_by() + " evaluation", wrong_follow_up(plan, next));
         const auto has_class = [&](const schema::BoolPair& listed) {
             return std::ranges::any_of(plan.fleet.hosts, [&](const Host& one) {
                 return one.node->computed_class() == listed.key();
@@ -201,6 +243,9 @@ void review_explanation(const PlanCase& plan, Findings& findings) {
                                            ? ""
                                            : "lists a class that no node has");
     }
+    note("the plan", leaves_update_behind(plan)
+                         ? "leaves an outdated allocation, and no evaluation for its update"
+                         : "");
     if (plan.output.plan().has_deployment()) {
         note("the evaluation", evaluation.deployment_id() == plan.output.plan().deployment().id()
                                    ? ""

@@ -64,6 +64,7 @@ void judge_action(const Allocation& allocation, Task& task, const std::string& a
                     action.starts_with("SIG") ? " gets " + action : " runs a script",
                     " without a cause");
     context.count(Rule::due);
+    if (action.starts_with("SIG")) task.expect_event("Signaling");
 }
 
 void judge_renewal(Task& task, const std::string& name, StepContext& context) {

@@ -63,6 +63,12 @@ void apply_restart_block(const Allocation& allocation, Task& task, Instant now) 
     limit_poststop_restart(allocation, task, now);
 }
 
+void count_restart(const Allocation& allocation, Task& task, Instant now) {
+    if (task.outcome != Outcome::restart) return;
+    ++task.restarts;
+    if (!allocation.may_end(now)) task.expect_event("Restarting");
+}
+
 // The new agent counts restarts anew, and completes a restart that had been decided.
 void hand_over(Task& task, Instant now) {
     task.budget.emplace(now);
@@ -100,7 +106,7 @@ Allocation placed(const schema::Allocation& row, const std::shared_ptr<const sch
     std::ranges::sort(allocation.tasks, {}, &Task::name);
     take_version(allocation, row, job);
     allocation.first_job = job;
-    allocation.migration.advanced_at = now;
+    allocation.received_at = allocation.migration.advanced_at = now;
     allocation.checks = checks_of(*allocation.group);
     follow_desired_status(allocation, now);
     return allocation;
@@ -211,14 +217,16 @@ void task_exited(const Allocation& allocation, Task& task, bool has_succeeded, I
             runs_to_completion(*allocation.job, *task.block))
             task.outcome = Outcome::success;
     }
-    if (task.outcome == Outcome::restart) ++task.restarts;
+    count_restart(allocation, task, now);
 }
 
 void start_failed(const Allocation& allocation, Task& task, bool is_recoverable, Instant now) {
     end_attempt(task, now);
     apply_restart_block(allocation, task, now);
     if (!is_recoverable) task.outcome = Outcome::failure;
-    if (task.outcome == Outcome::restart) ++task.restarts;
+    if (!allocation.may_end(now))
+        task.expect_event("Driver Failure, Setup Failure or Failed Artifact Download");
+    count_restart(allocation, task, now);
 }
 
 void restart_requested(Task& task, Instant now) {

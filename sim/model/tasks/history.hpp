@@ -160,7 +160,7 @@ struct Allocation {
     Health health;
     Migration migration;
     std::string address;  // in its own network, as the present agent has learned it
-    Instant prepared_at = never, first_start = never;
+    Instant received_at{}, prepared_at = never, first_start = never;
     // A restarted agent starts nothing before this, unless it learns that the allocation is wanted.
     Instant doubted_until = Instant::min();
     Instant grace_until = Instant::min();  // of stop_on_client_after; no start is due before it

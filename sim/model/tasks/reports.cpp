@@ -24,6 +24,15 @@ bool is_right_status(const Allocation& allocation, const std::string& status, In
     return status == (allocation.any_task(&Task::has_process) ? "running" : "pending");
 }
 
+// These texts are Nomad's. An allocation that has ended may name its own reason instead.
+bool is_described(const schema::Allocation& report) {
+    const std::string &status = report.client_status(), &text = report.client_description();
+    return (text == "No tasks have started") == (status == "pending") &&
+           (text == "Tasks are running") == (status == "running") && !text.empty() &&
+           (text != "Failed tasks" || status == "failed") &&
+           (text != "All tasks have completed" || status == "complete");
+}
+
 void judge_task_states(const Allocation& allocation, const schema::Allocation& report,
                        StepContext& context) {
     for (const Task& task : allocation.tasks) {
@@ -39,6 +48,9 @@ void judge_task_states(const Allocation& allocation, const schema::Allocation& r
         context.require(Rule::restart, state->restarts() == task.restarts, "task ", task.name(),
                         " is reported with a wrong number of restarts");
     }
+    context.require(Rule::restart, is_described(report), "it is reported as ",
+                    report.client_status(), " with the description \"", report.client_description(),
+                    "\"");
     context.require(Rule::restart,
                     is_right_status(allocation, report.client_status(), context.now) ||
                         (allocation.resumes_checks && report.client_status() == "pending"),

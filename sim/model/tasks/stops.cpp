@@ -110,6 +110,18 @@ StopCause cause_of_stop(const Allocation& allocation, const Task& task, Instant 
     return causes.size() == 1 ? causes.front() : StopCause::ambiguous;
 }
 
+// A stop that the node has decided alone has an event that says why.
+void expect_reason_of_stop(const Allocation& allocation, Task& task) {
+    const auto only = allocation.orders.begin();
+    if (allocation.orders.size() != 1 || only->second.given_at <= task.process.running_since ||
+        is_poststop(*task.block))
+        return;
+    if (only->first == OrderKind::cut_off) task.expect_event("Killing");
+    if (only->first == OrderKind::run_limit) task.expect_event("Max Run Duration Exceeded");
+    if (only->first == OrderKind::sibling)
+        task.expect_event("Leader Task Dead, Sibling Task Failed or Main Tasks Dead");
+}
+
 }  // namespace
 
 // A CSI plugin stays until the node's volumes are unmounted.
@@ -191,7 +203,11 @@ void follow_silence(Allocation& allocation, const StepContext& context) {
     const Duration limit = stop_on_client_after(*allocation.group);
     const Agent& agent = context.agent;
     const Instant now = context.now;
-    const Instant returned_at = std::max(agent.started_at, agent.clock_jumped_at);
+    // "A node without such a group notices that only when the first one arrives."
+    const bool has_jumped_in_silence = agent.clock_jumped_at > now - agent.silence_min;
+    const Instant returned_at =
+        std::max({agent.started_at, agent.clock_jumped_at,
+                  has_jumped_in_silence ? allocation.received_at : Instant::min()});
     const Duration left = limit - agent.silence_max;
     if (limit <= 0s || left > (returned_at == now ? 5s : 0s)) return;
     // A new allocation may arrive at the same instant as the response that ends the silence.
@@ -270,7 +286,8 @@ void judge_stop(const Allocation& allocation, Task& task, const std::string& sig
         begin_rolling_restart(allocation, task);
     if (cause != StopCause::order) process.restart = {now, now};
     process.stop_cause = cause;
-    if (cause == StopCause::order) task.expect_event("Killing");
+    if (cause == StopCause::order) expect_reason_of_stop(allocation, task);
+    if (cause == StopCause::order || !task.is_paused) task.expect_event("Killing");
 }
 
 void add_stop_obligation(const Allocation& allocation, const Task& task, const StepContext& context,

@@ -31,6 +31,8 @@ bool is_complete(const Task& task, const schema::TaskEvent& event) {
         return event.fails_task() && repeats("setup_error", event.setup_error());
     if (type == "Driver Failure" || type == "Failed Restoring Task")
         return repeats("driver_error", event.driver_error());
+    if (type == "Failed Artifact Download")
+        return repeats("download_error", event.download_error());
     if (type == "Driver") return repeats("driver_message", event.driver_message());
     if (type == "Signaling") return repeats("signal", event.task_signal());
     if (type == "Sibling Task Failed") return repeats("failed_sibling", event.failed_sibling());
@@ -40,12 +42,30 @@ bool is_complete(const Task& task, const schema::TaskEvent& event) {
             !detail_of(event, "kill_timeout").empty());
 }
 
+// An expected event may be a list such as "A, B or C".
+bool is_named(std::string_view expected, const std::string& type) {
+    return expected.contains(" or ") ? expected.contains(type) : expected == type;
+}
+
+// `alloc status` shows only the display message.
+bool shows_its_reasons(const schema::TaskEvent& event) {
+    const std::string& shown = event.display_message();
+    if (event.type() == "Terminated" &&
+        (!shown.contains("Exit Code: " + std::to_string(event.exit_code())) ||
+         (event.signal() != 0 && !shown.contains("Signal: " + std::to_string(event.signal())))))
+        return false;
+    return shown.contains(event.message()) && shown.contains(event.setup_error()) &&
+           shown.contains(event.driver_error()) && shown.contains(event.driver_message()) &&
+           shown.contains(event.download_error()) && shown.contains(event.kill_reason()) &&
+           shown.contains(event.failed_sibling()) && shown.contains(event.task_signal());
+}
+
 // Returns the latest of the task's expected events that the report lacks, or an empty text.
 std::string_view missing_event(const Task& task, const schema::TaskState& state) {
     auto next = state.events().rbegin();
     for (auto owed = task.events.rbegin(); owed != task.events.rend(); ++owed, ++next) {
         next = std::find_if(next, state.events().rend(),
-                            [&](const auto& one) { return one.type() == *owed; });
+                            [&](const auto& one) { return is_named(*owed, one.type()); });
         if (next == state.events().rend()) return state.events_size() < events_kept ? *owed : "";
     }
     return {};
@@ -60,8 +80,8 @@ void judge_task_events(const Task& task, const schema::TaskState& state, StepCon
     context.require(Rule::restart, state.events_size() <= events_kept, "task ", task.name(),
                     " keeps too many events");
     for (const schema::TaskEvent& event : state.events())
-        context.require(Rule::restart, is_complete(task, event), "task ", task.name(),
-                        " has an incomplete event ", event.type());
+        context.require(Rule::restart, is_complete(task, event) && shows_its_reasons(event),
+                        "task ", task.name(), " has an incomplete event ", event.type());
     context.require(Rule::restart,
                     (state.finished_at() != 0) == task.has_ended() &&
                         (state.started_at() != 0 || !task.has_run) &&

@@ -1,0 +1,129 @@
+// Judges whether an entry that the state has not refused does what it says. See commit.hpp.
+#include <algorithm>
+
+#include "engine/state/rows.hpp"
+#include "sim/checks/decisions/commit.hpp"
+#include "sim/model/access/messages.hpp"
+
+namespace drover::sim {
+namespace {
+
+namespace promised = model::access;
+
+constexpr std::string_view stamps = "create_index modify_index create_time modify_time";
+
+// An entry for these tables either stores one row, or removes the row with a name.
+template <class Kind>
+bool is_stored_or_removed(const Commit& commit, const auto& row, const std::string& removed) {
+    if (!removed.empty()) return !commit.after.find<Kind>(removed);
+    const auto stored = commit.after.find<Kind>(row.name());
+    return stored && promised::are_equal(*stored, row, stamps);
+}
+
+bool has_event(const Commit& commit, const schema::Node& node, const auto& change) {
+    return !change.has_event() ||
+           std::ranges::any_of(node.events(), [&](const schema::NodeEvent& one) {
+               return one.create_index() == commit.after.applied_index() &&
+                      one.message() == change.event().message() && !one.message().empty() &&
+                      !one.subsystem().empty() && one.timestamp() != 0;
+           });
+}
+
+bool has_effect_on_node(const Commit& commit) {
+    const schema::Entry& entry = commit.entry;
+    const auto holds = [&](const auto& change, const auto& condition) {
+        const state::NodePtr node = commit.after.node(state::to_uuid(change.node_id()));
+        return node && condition(*node) && has_event(commit, *node, change);
+    };
+    if (const auto& change = entry.change_node_status(); entry.has_change_node_status())
+        return holds(change, [&](const auto& node) { return node.status() == change.status(); });
+    if (const auto& change = entry.change_node_eligibility(); entry.has_change_node_eligibility()) {
+        return holds(change, [&](const auto& node) {
+            return node.scheduling_eligibility() == change.eligibility();
+        });
+    }
+    if (const auto& change = entry.change_node_drain(); entry.has_change_node_drain()) {
+        return holds(change, [&](const auto& node) {
+            return node.has_drain_strategy() == change.has_strategy() &&
+                   promised::are_equal(node.drain_strategy(), change.strategy());
+        });
+    }
+    if (entry.has_purge_node())
+        return !commit.after.node(state::to_uuid(entry.purge_node().node_id()));
+    if (!entry.has_register_node()) return true;
+    const schema::Node& sent = entry.register_node().node();
+    const state::NodePtr node = commit.after.node(state::to_uuid(sent.id()));
+    return node && node->modify_index() == commit.after.applied_index() &&
+           promised::as_map(node->attributes()) == promised::as_map(sent.attributes()) &&
+           promised::are_equal(node->node_resources(), sent.node_resources());
+}
+
+bool has_effect_on_job(const Commit& commit) {
+    const schema::Entry& entry = commit.entry;
+    if (const auto& change = entry.change_job_stability(); entry.has_change_job_stability()) {
+        const auto job =
+            commit.after.job_version({change.namespace_(), change.job_id()}, change.version());
+        return !job || job->stable() == change.stable();
+    }
+    if (const auto& change = entry.tag_job_version(); entry.has_tag_job_version()) {
+        const auto versions = commit.after.job_versions({change.namespace_(), change.job_id()});
+        return change.has_tag() == std::ranges::any_of(versions, [&](const state::JobPtr& job) {
+                   const std::string& tag = job->version_tag().name();
+                   return change.has_tag()
+                              ? tag == change.tag().name() && job->version() == change.version()
+                              : tag == change.remove();
+               });
+    }
+    return std::ranges::all_of(entry.transition_allocations().transitions(), [&](const auto& one) {
+        const state::AllocationPtr row =
+            commit.after.allocation(state::to_uuid(one.allocation_id()));
+        if (!row) return false;
+        schema::DesiredTransition merged = row->body.desired_transition();
+        merged.MergeFrom(one.transition());
+        return promised::are_equal(merged, row->body.desired_transition()) &&
+               row->body.alloc_modify_index() == commit.after.applied_index();
+    });
+}
+
+bool has_effect_on_cluster(const Commit& commit) {
+    const schema::Entry& entry = commit.entry;
+    if (const auto& change = entry.change_namespace(); entry.has_change_namespace())
+        return is_stored_or_removed<state::Namespaces>(commit, change.namespace_(),
+                                                       change.remove());
+    if (const auto& change = entry.change_node_pool(); entry.has_change_node_pool())
+        return is_stored_or_removed<state::NodePools>(commit, change.pool(), change.remove());
+    if (const auto& change = entry.change_quota(); entry.has_change_quota())
+        return is_stored_or_removed<state::Quotas>(commit, change.quota(), change.remove());
+    if (entry.has_change_feature_level())
+        return commit.after.feature_level() == entry.change_feature_level().level();
+    if (!entry.has_register_server()) return true;
+    const schema::ServerInfo& sent = entry.register_server().server();
+    const auto stored = commit.after.find<state::Servers>(sent.raft_id());
+    if (entry.register_server().remove()) return !stored;
+    return stored && promised::are_equal(*stored, sent, "create_index modify_index departed_at_ns");
+}
+
+}  // namespace
+
+void check_effects(const Commit& commit) {
+    // A repeated dispatch gets the child that exists.
+    if (!commit.refusal.empty() ||
+        !commit.entry.register_job().job().dispatch_idempotency_token().empty())
+        return;
+    const auto* const body =
+        schema::Entry::descriptor()->FindFieldByNumber(commit.entry.body_case());
+    const auto require =
+        commit.rules_for("records", "the entry \"" + promised::in_words(body->name()) + "\"");
+    require(
+        has_effect_on_node(commit) && has_effect_on_job(commit) && has_effect_on_cluster(commit),
+        "is not refused, and does not have its effect");
+    for (const promised::Message* const part :
+         promised::parts_of(schema::Entry::GetReflection()->GetMessage(commit.entry, body))) {
+        if (part->GetDescriptor() != schema::Evaluation::descriptor()) continue;
+        const auto& evaluation = static_cast<const schema::Evaluation&>(*part);
+        require(commit.after.evaluation(state::to_uuid(evaluation.id())) != nullptr,
+                "does not store its evaluation");
+    }
+}
+
+}  // namespace drover::sim
