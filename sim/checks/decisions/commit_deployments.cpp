@@ -3,6 +3,7 @@
 #include <set>
 
 #include "engine/base/saturating.hpp"
+#include "engine/base/strings.hpp"
 #include "engine/state/features.hpp"
 #include "sim/checks/decisions/commit.hpp"
 #include "sim/checks/decisions/model_reader.hpp"
@@ -12,6 +13,13 @@
 
 namespace drover::sim {
 namespace {
+
+bool describes_status(const schema::Deployment& deployment) {
+    const std::string& status = deployment.status();
+    const std::string text = ascii_lower(deployment.status_description());
+    if (status == "successful") return text.contains("successfully") || text.contains("unblocked");
+    return text.contains(status == "blocked" ? "waiting for" : status);
+}
 
 class DeploymentChange {
 public:
@@ -35,6 +43,8 @@ public:
         require(!now_.status_description().empty() &&
                     now_.status_description() != was_.status_description(),
                 "does not describe its status");
+        require(describes_status(now_),
+                "is " + now_.status() + ", but says: " + now_.status_description());
         require(from.empty() || now_.modify_time() == commit_.entry.wall_ns(),
                 "keeps its modify time");
         require(from != "failed" && from != "successful" && from != "cancelled",

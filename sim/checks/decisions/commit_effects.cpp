@@ -1,4 +1,4 @@
-// Judges whether an entry that the state has not refused does what it says. See commit.hpp.
+// Judges whether an entry is needed, and does what it says. See commit.hpp.
 #include <algorithm>
 
 #include "engine/state/rows.hpp"
@@ -103,22 +103,49 @@ bool has_effect_on_cluster(const Commit& commit) {
     return stored && promised::are_equal(*stored, sent, "create_index modify_index departed_at_ns");
 }
 
+bool changes_anything(const Commit& commit) {
+    bool has_change = commit.changes.settings;
+    state::for_each_kind([&]<class Kind>(Kind) {
+        has_change =
+            has_change || commit.before.digest(Kind::table) != commit.after.digest(Kind::table);
+    });
+    return has_change;
+}
+
+// Other requests of users and nodes may ask for what is so already.
+bool must_change_something(const Commit& commit) {
+    const schema::Entry& entry = commit.entry;
+    const schema::AclChange& acl = entry.change_acl();
+    return commit.is_automatic() || entry.change_host_volume().has_create() ||
+           entry.change_host_volume().has_update() || entry.change_csi().has_start() ||
+           entry.has_note_scaling() || entry.has_change_autopilot() ||
+           entry.has_change_scheduler_configuration() || entry.has_change_deployment() ||
+           entry.change_root_key().has_add() || acl.has_put_policy() || acl.has_put_role() ||
+           acl.has_put_token() || acl.has_put_auth_method() || acl.has_put_binding_rule();
+}
+
 }  // namespace
 
 void check_effects(const Commit& commit) {
-    // A repeated dispatch gets the child that exists.
-    if (!commit.refusal.empty() ||
-        !commit.entry.register_job().job().dispatch_idempotency_token().empty())
-        return;
-    const auto* const body =
-        schema::Entry::descriptor()->FindFieldByNumber(commit.entry.body_case());
+    const schema::Entry& entry = commit.entry;
+    const auto* const body = schema::Entry::descriptor()->FindFieldByNumber(entry.body_case());
     const auto require =
         commit.rules_for("records", "the entry \"" + promised::in_words(body->name()) + "\"");
+    // Without an earlier entry in flight, the leader has decided on the state that gets this one.
+    const bool has_raced = commit.bases.size() != 1;
+    if (!commit.refusal.empty()) {
+        return require(has_raced || !commit.is_automatic(),
+                       "of the leader is refused: " + std::string{commit.refusal});
+    }
+    // A repeated dispatch gets the child that exists.
+    if (!entry.register_job().job().dispatch_idempotency_token().empty()) return;
+    require(has_raced || !must_change_something(commit) || changes_anything(commit),
+            "changes nothing");
     require(
         has_effect_on_node(commit) && has_effect_on_job(commit) && has_effect_on_cluster(commit),
         "is not refused, and does not have its effect");
     for (const promised::Message* const part :
-         promised::parts_of(schema::Entry::GetReflection()->GetMessage(commit.entry, body))) {
+         promised::parts_of(schema::Entry::GetReflection()->GetMessage(entry, body))) {
         if (part->GetDescriptor() != schema::Evaluation::descriptor()) continue;
         const auto& evaluation = static_cast<const schema::Evaluation&>(*part);
         require(commit.after.evaluation(state::to_uuid(evaluation.id())) != nullptr,

@@ -75,6 +75,18 @@ void check_children(const Commit& commit, const state::JobKey& parent) {
                    "the summary of job " + parent.id, "differs from its children");
 }
 
+// The children of a purged job outlive it, and belong to the next job with its ID.
+void check_first_summary(const Commit& commit, const schema::Job& job) {
+    const auto summary = commit.after.job_summary(state::key_of(job));
+    const bool is_parent = !job.dispatched() && (job.has_periodic() || job.has_parameterized_job());
+    commit.require("summary",
+                   summary && summary->summary_size() == job.task_groups_size() &&
+                       (summary->has_children() ? is_parent || job.dispatched() ||
+                                                      summary->children().ByteSizeLong() != 0
+                                                : !is_parent),
+                   "the summary of job " + job.id(), "has other groups or children than the job");
+}
+
 bool has_running_child(const state::StateView& view, const schema::Job& parent) {
     for (const state::AllocationPtr& row : view.allocations()) {
         if (row->job->parent_id() == parent.id() && row->job->namespace_() == parent.namespace_() &&
@@ -141,6 +153,7 @@ void check_job_changes(const Commit& commit) {
         if (!now->parent_id().empty())
             check_children(commit, {now->namespace_(), now->parent_id()});
         if (!was) check_children(commit, state::key_of(*now));
+        if (!was) check_first_summary(commit, *now);
         if (!was && commit.is_automatic() && !now->parent_id().empty()) check_launch(commit, *now);
         if (!was || !now->stable() || (was->stable() && was->version() == now->version()) ||
             now->stop())

@@ -44,11 +44,7 @@ public:
         require(now_->desired_status() == was_->desired_status() &&
                     now_->deployment_status().canary() == was_->deployment_status().canary(),
                 "takes the servers' fields from a report");
-        require(!written_.has_check_results() ||
-                    commit_.after.feature_level() < state::serving_level ||
-                    (now_->has_check_results() &&
-                     now_->check_results().pass() == written_.check_results().pass()),
-                "lacks the reported results of its checks");
+        require(has_reported_checks(), "lacks the reported results of its checks");
         require(now_->modify_time() == (written_.modify_time() != 0 ? written_.modify_time()
                                                                     : commit_.entry.wall_ns()),
                 "has a wrong modify time");
@@ -97,6 +93,18 @@ public:
     }
 
 private:
+    // A restarted agent does not know since when the checks have passed, or whether they ever did.
+    [[nodiscard]] bool has_reported_checks() const {
+        if (!written_.has_check_results() || commit_.after.feature_level() < state::serving_level)
+            return true;
+        schema::CheckResults expected = written_.check_results();
+        const schema::CheckResults& earlier = was_->check_results();
+        if (earlier.has_passed()) expected.set_has_passed(true);
+        if (was_->has_check_results() && earlier.pass() == expected.pass())
+            expected.set_since(earlier.since());
+        return now_->has_check_results() && are_equal(now_->check_results(), expected);
+    }
+
     void check_kept() const {
         require(now_->create_index() == was_->create_index() &&
                     now_->create_time() == was_->create_time() && now_->name() == was_->name(),

@@ -90,6 +90,19 @@ void check_csi_result(const Commit& commit, const schema::CsiOperation& operatio
                 "differs from the plugin's response");
 }
 
+// A host volume is available only while its node is.
+void check_volumes_of_node(const Commit& commit, const schema::NodeStatusChange& change) {
+    const bool is_away = change.status() == "down" || change.status() == "disconnected";
+    for (const auto& volume : commit.after.tables().of<state::HostVolumes>().all()) {
+        ++commit.rows_read;
+        if (volume->node_id() != change.node_id()) continue;
+        const auto was = commit.before.find<state::HostVolumes>(state::to_uuid(volume->id()));
+        commit.require("volumes", is_away ? volume->state() != "ready" : volume.row == was,
+                       "volume " + volume->name(),
+                       "is " + volume->state() + " after its node has become " + change.status());
+    }
+}
+
 void check_attachment(const Commit& commit, const schema::CsiAttachment& now) {
     const bool is_granted =
         std::ranges::count(now.claims(), schema::CsiClaim::GRANTED, &schema::CsiClaim::state) != 0;
@@ -142,6 +155,8 @@ void check_storage_changes(const Commit& commit) {
     commit.for_each_change<state::CsiOperations>([&](const auto&, const auto& now) {
         if (now && now->has_result()) check_csi_result(commit, *now);
     });
+    if (commit.entry.has_change_node_status() && commit.refusal.empty())
+        check_volumes_of_node(commit, commit.entry.change_node_status());
     commit.for_each_change<state::CsiAttachments>([&](const auto&, const auto& now) {
         if (now) check_attachment(commit, *now);
     });

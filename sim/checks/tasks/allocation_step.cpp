@@ -230,9 +230,10 @@ private:
     void take(const client::SignalAsked& request) {
         if (request.allocation != id_) return;
         std::multiset<client::TaskKey> meant, signalled;
-        for (const Task& task : allocation_.tasks) {
-            if (is_named(request, task) && task.phase == Phase::running)
-                meant.insert({id_, task.name(), task.attempt});
+        for (Task& task : allocation_.tasks) {
+            if (!is_named(request, task) || task.phase != Phase::running) continue;
+            meant.insert({id_, task.name(), task.attempt});
+            task.expect_event("Signaling");
         }
         for_each<client::SignalTasks>([&](const client::SignalTasks& effect) {
             if (effect.ask != request.ask || effect.signal != request.signal) return;

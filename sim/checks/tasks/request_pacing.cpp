@@ -11,6 +11,9 @@ using namespace std::chrono_literals;
 
 // A restore, a changed address or a step of the clock calls for a few requests at once.
 constexpr int burst_max = 12;
+// A report is also repeated if the servers list something else.
+constexpr int repetitions_max = 4;
+constexpr Duration repetition_gap = 12s;
 constexpr Duration retry_gap = 500ms, poll_gap = 2s, heartbeat_retry_max = 20s;
 
 bool is_heartbeat(const schema::Request& request) {
@@ -40,7 +43,17 @@ void RequestPacing::judge(World& world, const NodeProcess& node, const AgentStep
         world.fail("pacing", node.name() + " is late with its heartbeat");
 }
 
+// A new catalog epoch says that the servers may have dropped the node's services.
+bool RequestPacing::calls_for_reports(const schema::Response& response) {
+    const std::uint64_t epoch = response.node_written().catalog_epoch();
+    return response.has_failure() ||
+           (response.has_allocations() && !response.allocations().changes_only()) ||
+           (response.has_node_written() && (std::exchange(catalog_epoch_, epoch) != epoch ||
+                                            response.node_written().status() != "ready"));
+}
+
 void RequestPacing::ended(client::Ticket ticket, const schema::Response* response, Instant now) {
+    if (response == nullptr || calls_for_reports(*response)) reported_.clear();
     if (response != nullptr && static_cast<Errc>(response->failure().code()) == Errc::not_found)
         registration_due_ = now + heartbeat_retry_max;
     for (auto& [name, stream] : streams_) {
@@ -63,11 +76,34 @@ void RequestPacing::ended(client::Ticket ticket, const schema::Response* respons
     }
 }
 
+bool RequestPacing::repeats_needlessly(const schema::Request& request, Instant now) {
+    const auto is_needless = [&](const std::string& subject, const auto& report) {
+        const std::uint64_t hash = std::hash<std::string>{}(report.SerializeAsString());
+        Content& last = reported_[subject];
+        const bool repeats = hash == last.hash && now - last.sent_at < repetition_gap;
+        last = {hash, now, repeats ? last.repetitions + 1 : 0};
+        return last.repetitions > repetitions_max;
+    };
+    if (request.has_report_csi()) return is_needless("csi", request.report_csi());
+    if (request.has_report_host_volumes())
+        return is_needless("host volumes", request.report_host_volumes());
+    return std::ranges::any_of(request.update_allocations().allocations(),
+                               [&](schema::Allocation report) {
+                                   report.clear_report_sequence();
+                                   report.clear_modify_time();
+                                   report.mutable_service_report()->clear_sequence();
+                                   return is_needless(report.id(), report);
+                               });
+}
+
 const char* RequestPacing::sent(const client::SendRequest& effect, Instant now) {
     const schema::Request& request = *effect.request;
     if (is_heartbeat(request)) heartbeat_due_ = task_model::never;
     if (request.has_update_allocations() && request.update_allocations().allocations().empty())
         return "sends an empty report";
+    if (request.has_register_node()) reported_.clear();
+    if (repeats_needlessly(request, now))
+        return "repeats a report that the servers have acknowledged";
     // Several migrations may look up one node, and each of them also reads its own predecessor.
     if (request.query().has_node()) return nullptr;
     const Subject subject{is_heartbeat(request) ? 0 : request.body_case(),

@@ -1,5 +1,5 @@
-// The check "pacing": one agent process sends its heartbeats in time, backs off after failures, and
-// does not poll.
+// The check "pacing": one agent process sends its heartbeats in time, backs off after failures,
+// does not poll, and does not repeat what the servers have acknowledged.
 #pragma once
 
 #include <map>
@@ -33,7 +33,19 @@ private:
     // Returns what is wrong with the request, or null.
     [[nodiscard]] const char* sent(const client::SendRequest& effect, Instant now);
 
+    [[nodiscard]] bool calls_for_reports(const schema::Response& response);
+    [[nodiscard]] bool repeats_needlessly(const schema::Request& request, Instant now);
+
+    struct Content {
+        std::uint64_t hash{};
+        Instant sent_at{};
+        int repetitions{};
+    };
+
     std::map<Subject, Stream> streams_;
+    // The latest report of each allocation, and of volumes, since the servers last called for them.
+    std::map<std::string, Content> reported_;
+    std::uint64_t catalog_epoch_{};
     Instant heartbeat_due_ = task_model::never;
     Instant registration_due_{};  // if the servers may have forgotten the node
 };

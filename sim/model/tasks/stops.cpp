@@ -282,6 +282,10 @@ void judge_stop(const Allocation& allocation, Task& task, const std::string& sig
     context.require(Rule::stop, is_allowed, "task ", task.name(),
                     " is stopped before its turn, or before the end of its shutdown_delay");
     context.count(Rule::due);
+    const bool is_decided_now = process.stop_cause == StopCause::none &&
+                                (cause == StopCause::unhealthy || cause == StopCause::restart);
+    if (is_decided_now && !task.is_paused && !process.predates_agent)
+        task.expect_event("Restart Signaled");
     if (cause == StopCause::restart && process.restart.earliest == never)
         begin_rolling_restart(allocation, task);
     if (cause != StopCause::order) process.restart = {now, now};
