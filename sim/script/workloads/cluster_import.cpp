@@ -65,6 +65,16 @@ client::StoredBytes edited_record(const client::StoredBytes& bytes, const auto& 
     return std::make_shared<const std::string>(record.SerializeAsString());
 }
 
+// New servers refuse a node that the snapshot lacks, until an operator runs `node abandon-cluster`.
+void abandon_while_unknown(World& world, std::uint32_t number, bool has_waited) {
+    NodeProcess& node = world.nodes[number];
+    const ServerProcess* const server = world.most_advanced();
+    if (server != nullptr && server->view().node(node.id())) return;
+    if (has_waited && server != nullptr && node.agent_runs()) node.requests.abandon_cluster(world);
+    world.after(std::chrono::seconds{10},
+                [number](World& later) { abandon_while_unknown(later, number, true); });
+}
+
 }  // namespace
 
 bool ClusterImport::begin(World& world, Duration held_for) {
@@ -80,6 +90,8 @@ bool ClusterImport::begin(World& world, Duration held_for) {
 
 void ClusterImport::take_over_nodes(World& world, Duration held_for) {
     for (NodeProcess& node : world.nodes) {
+        if (world.marks.count("cluster.replaced") > 0)
+            abandon_while_unknown(world, node.number(), false);
         if (!node.release().empty()) continue;
         if (node.agent_runs()) {
             world.part<FaultInjector>().kill_agent(
