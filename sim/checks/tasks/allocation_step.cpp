@@ -145,8 +145,11 @@ private:
         if (Task* const task = task_at(input.key, Phase::recovering)) task->phase = Phase::lost;
     }
     void take(const client::TaskStartFailed& input) {
-        if (Task* const task = launched_task(input.key))
-            start_failed(allocation_, *task, input.recoverable, now_);
+        Task* const task = launched_task(input.key);
+        if (task == nullptr) return;
+        // A start that the agent itself has given up has no reason.
+        if (!input.reason.empty()) task->expect_event("Driver Failure or Failed Artifact Download");
+        start_failed(allocation_, *task, input.recoverable, now_);
     }
     void take(const client::TaskExited& input) {
         if (Task* const task = task_at(input.key))

@@ -224,8 +224,6 @@ void start_failed(const Allocation& allocation, Task& task, bool is_recoverable,
     end_attempt(task, now);
     apply_restart_block(allocation, task, now);
     if (!is_recoverable) task.outcome = Outcome::failure;
-    if (!allocation.may_end(now))
-        task.expect_event("Driver Failure, Setup Failure or Failed Artifact Download");
     count_restart(allocation, task, now);
 }
 

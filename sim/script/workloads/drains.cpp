@@ -55,6 +55,7 @@ void Drains::answered(World& world, std::uint32_t node, std::uint64_t number,
         index = std::max(index, answer.response->index());
         if (is_latest) applied.latest = asked->second.wish;
         if (applied.earlier_index > applied.latest_index && (is_latest || asked == asked_.end())) {
+            applied.earlier_index = 0;  // new servers may never reach that index
             return wish(world, node, applied.latest);
         }
     }

@@ -48,11 +48,7 @@ TEST(Sampling, an_import_has_no_excuse_for_late_work) {
     const Scenario scenario = scenario_with("cluster: {state: x}\n" + short_chaos,
                                             import_state(parse_backup(shop_snapshot()).value()));
     const auto expect_exact_clocks = [](World& world) {
-        const state::StateView& view = world.most_advanced()->view();
-        const schema::Entry entry;
-        const state::Changes changes;
-        EXPECT_EQ((Commit{world, entry, view, view, {}, 0, {}, {}, {}, changes}.clock_error()),
-                  Duration{});
+        EXPECT_EQ(clock_error_of(world), Duration{});
     };
     EXPECT_EQ(run(scenario, 1, RunOptions{.at_end = expect_exact_clocks}).verdict, Class::pass);
 }
