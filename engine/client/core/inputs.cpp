@@ -145,7 +145,10 @@ bool Client::Core::on_registration(const ResponseReceived& input, Turn& turn) {
         reports_.registered_at(input.response->index());
     if (registration_.take_wish_for_reports()) reports_.repeat(turn.now);
     const std::uint64_t epoch = registration_.catalog_epoch();
-    if (std::exchange(turn.catalog_epoch, epoch) != epoch) runners_.touch_with_services();
+    if (std::exchange(turn.catalog_epoch, epoch) != epoch) {
+        runners_.touch_with_services();
+        reports_.repeat_contradicted(turn.now);
+    }
     if (was_rejected && registration_.rejection().empty()) ownership_.note_state_replaced();
     ownership_.learn(input.response->node_written());
     if (ownership_.state_replaced()) watch_.ask_anew(turn.now);

@@ -157,6 +157,16 @@ void ReportBatch::servers_believe(const schema::Allocation& allocation, std::uin
     queue(*id, slot);
 }
 
+void ReportBatch::repeat_contradicted(Instant now) {
+    for (auto& [id, slot] : slots_) {
+        if (std::exchange(slot.contradicted, {}).empty() || slot.waiting_since) continue;
+        SOMETIMES("client.contradicted_report_repeated");
+        slot.repeated = true;
+        refresh(slot, now);
+        queue(id, slot);
+    }
+}
+
 void ReportBatch::repeat(Instant now) {
     for (auto& [id, slot] : slots_) {
         const auto& status = slot.latest->client_status;

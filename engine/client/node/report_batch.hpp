@@ -40,6 +40,9 @@ public:
     // What the servers believed at that index; a contradiction to what they acknowledged is told
     // again.
     void servers_believe(const schema::Allocation& allocation, std::uint64_t index, Instant now);
+    // The servers have changed this node's status or settings. They may have contradicted a report
+    // once more while the node was down, so those reports are sent again.
+    void repeat_contradicted(Instant now);
     // The servers' indexes are those of another history from now on.
     void count_anew();
     // Every run of the agent begins with a registration, which gets a new index of the log.
