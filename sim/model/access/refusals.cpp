@@ -109,6 +109,14 @@ bool is_deploying(const Store& store, const schema::Job& job) {
     return latest != nullptr && !has_word("successful failed cancelled", latest->status());
 }
 
+// "A group that writes to a `single-node-writer` volume needs `per_alloc` for a count above 1."
+bool has_single_writer(const schema::TaskGroup& group) {
+    return std::ranges::any_of(group.volumes(), [](const schema::VolumeRequest& one) {
+        return one.type() == "csi" && one.access_mode() == "single-node-writer" &&
+               !one.read_only() && !one.per_alloc();
+    });
+}
+
 Refusals of_scaling(const Proposal& write) {
     const auto& body = write.request.scale_job();
     if (write.job == nullptr || find_group(*write.job, body.group()).name().empty())
@@ -122,7 +130,10 @@ Refusals of_scaling(const Proposal& write) {
         return {"the count is outside the scaling limits"};
     if (is_deploying(write.store, *write.job))
         return {missing_home(write, *write.job), "a deployment is active"};
-    const bool grows = body.count() > find_group(*write.job, body.group()).count();
+    const schema::TaskGroup& group = find_group(*write.job, body.group());
+    const bool grows = body.count() > group.count();
+    if (grows && body.count() > 1 && has_single_writer(group))
+        return {missing_home(write, *write.job), "the volume is for a single writer"};
     return {missing_home(write, *write.job), grows ? against_rules(write, *write.job) : ""};
 }
 
