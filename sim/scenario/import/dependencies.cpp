@@ -116,7 +116,14 @@ void Dependencies::learn(const schema::Job& job) {
 
 TemplateReads Dependencies::resolved(TemplateReads reads, const schema::TaskGroup& group) const {
     for (ServiceRead read : std::exchange(reads.services, {})) {
-        if (!registered_tags_.contains(read.tag)) read.tag.clear();
+        if (!read.tag.empty() && !registered_tags_.contains(read.tag)) {
+            // Consul has other instances too, and a node may interpolate a tag.
+            const bool may_match =
+                read.is_in_consul || std::ranges::any_of(registered_tags_, [](const auto& one) {
+                    return one.contains("${");
+                });
+            read.tag = may_match ? "" : unknown_tag;
+        }
         // A template sees the failing instances of its own group.
         for_each_service(group, [&](const schema::Service& own) {
             if (own.name() == read.name && read.health == ServiceRead::Health::usual)

@@ -17,6 +17,8 @@ namespace drover::sim {
 // import of release 0.5.0 has the second, which stands for all templates and upstreams of the task.
 inline constexpr const char* upstreams_key = "simulated_upstreams";
 inline constexpr const char* old_dependencies_key = "simulated_dependencies";
+// It stands for a tag that a template reads and that no service has. The real one may be a secret.
+inline constexpr const char* unknown_tag = "simulated-unknown";
 
 [[nodiscard]] std::set<std::string> services_listed_in(const schema::Task& task, const char* key);
 

@@ -131,7 +131,7 @@ server::RequestPtr registration_of(const state::JobPtr& job, const state::StateV
     copy = *scrubber.job(job);
     if (to.broken_as == FailureMode::none) return request;
     const state::JobKey key = state::key_of(*job);
-    if (!job->type().ends_with("batch") && break_new_groups(view.job(key), job, to.broken_as, copy))
+    if (!job->type().ends_with("batch") && break_new_groups(view, job, to.broken_as, copy))
         to.broken_jobs.insert(key);
     return request;
 }
@@ -247,8 +247,12 @@ public:
     void scale(const std::string& text, const std::string& namespace_) {
         const auto [name, count] = name_and_count("scale", text, scaled_count_max);
         std::set<std::string> known;
+        std::string other_namespace;
         for (const auto& job : state_.view.jobs()) {
-            if (job->namespace_() != namespace_) continue;
+            if (job->namespace_() != namespace_) {
+                if (job->id() == name) other_namespace = job->namespace_();
+                continue;
+            }
             for (const schema::TaskGroup& group : job->task_groups()) {
                 const std::string full = job->id() + "/" + group.name();
                 const std::string& usual = job->task_groups_size() == 1 ? job->id() : full;
@@ -264,6 +268,9 @@ public:
                 return case_.texts.push_back(usual + " is scaled to " + std::to_string(count));
             }
         }
+        if (!other_namespace.empty())
+            reject("scale", name,
+                   "that job is in another namespace; add --namespace " + other_namespace);
         reject_name("scale", name, "JOB or JOB/GROUP in namespace " + namespace_, known);
     }
 

@@ -102,7 +102,8 @@ std::optional<JobOutcome> outcome_of_job(const state::JobPtr& job, const CaseRec
     const Shortage now = shortage_of(after, job, history.latest(), views::Amounts::free);
     const Shortage then =
         shortage_of(before, before.job(key), history.before, views::Amounts::none);
-    const bool crashes = std::ranges::any_of(job->task_groups(), always_crashes);
+    const bool crashes = std::ranges::any_of(job->task_groups(), always_crashes) &&
+                         (!is_assumed_broken(*job) || has_tried_broken_version(after, key));
     const bool stays_short =
         now.missing > 0 && (crashes || record.changes.changed_jobs.contains(key));
     if (!is_listed && now.missing == then.missing && !stays_short) return std::nullopt;
@@ -113,8 +114,7 @@ std::optional<JobOutcome> outcome_of_job(const state::JobPtr& job, const CaseRec
     if (one.was_down())
         one.down_before = std::max(record.what_if.state->time - one.down_since, Duration{});
     one.reason = crashes ? "its tasks crash today" : now.reason;
-    if (record.changes.broken_jobs.contains(key) &&
-        (crashes || one.missing == 0 || now.blocked == 0))
+    if (has_tried_broken_version(after, key) && (crashes || one.missing == 0 || now.blocked == 0))
         one.reason = "its new version is assumed to be broken";
     if (one.reason.empty() && one.missing > 0 && !facts.hanging_tasks.empty())
         one.reason = "its poststop task " + facts.hanging_tasks.begin()->first + " has not ended";

@@ -158,8 +158,10 @@ private:
 
     void judge_read(const ReadingTask& reader, const ServiceRead& read) {
         const ServiceFate& fate = fate_of(read);
-        const std::string text = "reads the service " + read.name +
-                                 (read.tag.empty() ? "" : " with the tag " + read.tag) + ", which ";
+        const std::string tag = read.tag.empty()          ? ""
+                                : read.tag == unknown_tag ? " with an unknown tag"
+                                                          : " with the tag " + read.tag;
+        const std::string text = "reads the service " + read.name + tag + ", which ";
         if (!fate.had_any && !fate.has_any) {
             // The name of its instances comes from a value that an import does not have.
             if (record_.what_if.catalog.contains({read.namespace_, read.name}) && read.tag.empty())

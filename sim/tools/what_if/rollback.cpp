@@ -14,14 +14,16 @@ namespace {
 constexpr std::string_view assumed_broken_key = "SIM_ASSUMED_BROKEN";
 
 state::DeploymentPtr deployment_of(const CaseRecord& record, const state::JobKey& job) {
-    const state::DeploymentPtr earlier = record.before.latest_deployment(job);
+    const state::DeploymentPtr earlier = record.what_if.state->view.latest_deployment(job);
+    const state::DeploymentPtr warmed_up = record.before.latest_deployment(job);
+    const bool was_running = earlier && earlier->status() == "running" && warmed_up &&
+                             (warmed_up->status() == "running" || warmed_up->status() == "paused");
     state::DeploymentPtr first, continued;
     for (const auto& one : record.after.deployments_of(job)) {
         if (one->create_index() > record.before.applied_index() &&
             (!first || one->create_index() < first->create_index()))
             first = one;
-        if (earlier && earlier->status() == "running" && earlier->id() == one->id() &&
-            one->status() != "cancelled")
+        if (was_running && earlier->id() == one->id() && one->status() != "cancelled")
             continued = one;
     }
     // A revert begins a deployment too.
@@ -60,8 +62,27 @@ std::string ending_text(const Rollback& rollback, const state::DeploymentPtr& de
                                : ", and nothing reverts it, because auto_revert is not set.");
 }
 
+// A job without an instance before the change cannot have fewer.
+Duration short_for(const JobOutcome& job) { return std::max(job.degraded_for, job.outage); }
+
+// A file that only calls off a rollout's canaries leaves the other instances as they are.
+bool replaces_tasks(const state::StateView& view, const state::JobPtr& next,
+                    const std::string& group) {
+    const state::JobPtr stored = view.job(state::key_of(*next));
+    if (state::indexed_group(stored, group) == nullptr) return true;
+    bool has_instance = false, has_other = false;
+    for (const auto& row : view.allocations_of(state::key_of(*next))) {
+        if (row->terminal() || row->body.task_group() != group ||
+            row->body.deployment_status().canary())
+            continue;
+        has_instance = true;
+        has_other = has_other || scheduler::needs_replacement(row->job, next, group);
+    }
+    return scheduler::needs_replacement(stored, next, group) && (has_other || !has_instance);
+}
+
 std::string cost_text(const Rollback& rollback, const JobOutcome* job) {
-    if (job == nullptr || (job->missing == 0 && job->degraded_for == Duration{}))
+    if (job == nullptr || (job->missing == 0 && short_for(*job) == Duration{}))
         return "The job keeps all its instances.";
     // A version that fits nowhere has missing instances, although the old ones still serve.
     if (rollback.assumed == FailureMode::none && job->blocked > 0 && job->running >= job->before)
@@ -69,7 +90,7 @@ std::string cost_text(const Rollback& rollback, const JobOutcome* job) {
     if (!rollback.whole_after)
         return "The job is left with " + std::to_string(job->running) + " of " +
                views::counted(job->running + job->missing, "instance") + ".";
-    return "The job is short of instances for " + whole_seconds(job->degraded_for) +
+    return "The job is short of instances for " + whole_seconds(short_for(*job)) +
            (job->outage == Duration{} ? " and never down"
                                       : " and down for " + whole_seconds(job->outage)) +
            ", and has them all again after " + whole_seconds(*rollback.whole_after) + ".";
@@ -77,12 +98,10 @@ std::string cost_text(const Rollback& rollback, const JobOutcome* job) {
 
 }  // namespace
 
-bool break_new_groups(const state::JobPtr& stored, const state::JobPtr& original, FailureMode mode,
+bool break_new_groups(const state::StateView& view, const state::JobPtr& original, FailureMode mode,
                       schema::Job& copy) {
     for (schema::TaskGroup& group : *copy.mutable_task_groups()) {
-        if (state::indexed_group(stored, group.name()) != nullptr &&
-            !scheduler::needs_replacement(stored, original, group.name()))
-            continue;
+        if (!replaces_tasks(view, original, group.name())) continue;
         make_fail(group, mode);
         set_variable(*group.mutable_tasks(0), assumed_broken_key, 1);
     }
@@ -95,6 +114,13 @@ bool is_assumed_broken(const schema::Job& copy) {
     });
 }
 
+bool has_tried_broken_version(const state::StateView& view, const state::JobKey& job) {
+    return std::ranges::any_of(view.allocations_of(job), [](const state::AllocationPtr& row) {
+        return is_assumed_broken(*row->job) &&
+               awaited_variable(*state::indexed_group(row->job, row->body.task_group())).empty();
+    });
+}
+
 bool has_failed_deployment(const CaseRecord& record, const state::JobKey& job) {
     const state::DeploymentPtr deployment = deployment_of(record, job);
     return deployment && deployment->status() == "failed";
@@ -102,7 +128,7 @@ bool has_failed_deployment(const CaseRecord& record, const state::JobKey& job) {
 
 Rollback rollback_of(const CaseRecord& record, const state::JobKey& job,
                      const JobOutcome* outcome) {
-    const bool is_broken = record.changes.broken_jobs.contains(job);
+    const bool is_broken = has_tried_broken_version(record.after, job);
     Rollback rollback{job, is_broken ? record.changes.broken_as : FailureMode::none};
     const state::DeploymentPtr deployment = deployment_of(record, job);
     if (deployment) rollback.deployment = deployment->status();
@@ -115,7 +141,7 @@ Rollback rollback_of(const CaseRecord& record, const state::JobKey& job,
     if (!stays) rollback.reverts_to = stable;
     if (outcome == nullptr || outcome->missing == 0)
         rollback.whole_after =
-            outcome == nullptr || outcome->degraded_for == Duration{} || outcome->instances.empty()
+            outcome == nullptr || short_for(*outcome) == Duration{} || outcome->instances.empty()
                 ? Duration{}
                 : outcome->instances.rbegin()->first;
     rollback.sentences = {"The new version of " + job_label(job) + beginning_text(rollback),

@@ -25,9 +25,13 @@ struct Rollback {
 };
 
 // Makes the groups fail whose tasks the new version replaces. Returns false if there is none.
-bool break_new_groups(const state::JobPtr& stored, const state::JobPtr& original, FailureMode mode,
+bool break_new_groups(const state::StateView& view, const state::JobPtr& original, FailureMode mode,
                       schema::Job& copy);
 [[nodiscard]] bool is_assumed_broken(const schema::Job& copy);
+
+// It is false for a version that is assumed to be broken, but finds no place or waits for a
+// variable. That version fails for its own reason.
+[[nodiscard]] bool has_tried_broken_version(const state::StateView& view, const state::JobKey& job);
 
 // Whether the deployment has failed that the change has begun for the job, or has found running.
 [[nodiscard]] bool has_failed_deployment(const CaseRecord& record, const state::JobKey& job);

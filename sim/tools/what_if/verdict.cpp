@@ -37,6 +37,7 @@ public:
             if (record_.overdue.contains(key)) judge_overdue_drain(*job, facts);
             if (changes_.changed_jobs.contains(key)) judge_rollout(job, facts);
             note_open_deployment(key);
+            note_warm_up(key);
             judge_places(key, facts);
             judge_hooks(job, facts);
             note_unknown_times(*job, facts);
@@ -198,6 +199,15 @@ private:
                 .insert(key);
     }
 
+    void note_warm_up(const state::JobKey& key) {
+        const state::DeploymentPtr real = what_if_.state->view.latest_deployment(key);
+        if (!real || real->status() != "running" || !is_touched(key)) return;
+        const state::DeploymentPtr later = record_.before.deployment(state::to_uuid(real->id()));
+        if (later && later->status() != "running" && later->status() != "paused")
+            assumed_["The running deployments of these jobs end shortly before the change"].insert(
+                key);
+    }
+
     // A job with a hanging poststop task also changes by itself, when the simulated task ends.
     [[nodiscard]] bool is_touched(const state::JobKey& key) const {
         if (changes_.changed_jobs.contains(key) || record_.instances.of(key).has_restarted)
@@ -266,8 +276,10 @@ private:
             return doubt("The job " + job_label(key) + " is down until its " + hook + " task " +
                          task.name() + " ends, which was never seen to finish.");
         const auto& hanging = what_if_.jobs.at(key).hanging_starts;
+        // A backup shows a hook's age at its last write, which may have been long before.
         if (const auto found = hanging.find(task.name());
-            found != hanging.end() && found->second > usual_start_max && history.has_new)
+            found != hanging.end() && history.has_new &&
+            (found->second > usual_start_max || !what_if_.live.time))
             return doubt("The prestart task " + task.name() + " of " + job_label(key) +
                          " has not ended after " + whole_seconds(found->second) +
                          " today, and that of a new instance may hang too.");
@@ -278,16 +290,18 @@ private:
     void judge_rollout(const state::JobPtr& job, const JobFacts& facts) {
         const state::JobKey key = state::key_of(*job);
         const auto own = std::ranges::find(outcome_.jobs, key, &JobOutcome::job);
-        const bool is_broken = changes_.broken_jobs.contains(key);
+        const bool is_broken = has_tried_broken_version(record_.after, key);
         const bool has_failed = has_failed_deployment(record_, key);
         if (is_broken || has_failed)
             outcome_.rollbacks.push_back(
                 rollback_of(record_, key, own == outcome_.jobs.end() ? nullptr : &*own));
         if (!outcome_.has_settled || (own != outcome_.jobs.end() && own->newly_missing() > 0))
             return;
-        if (own != outcome_.jobs.end() && own->missing > 0)
-            return fail_unless_hook_may_end(
-                facts, "The job " + job_label(key) + " still lacks instances.");
+        if (own != outcome_.jobs.end() && own->missing > 0) {
+            const std::string text = "The job " + job_label(key) + " still lacks instances.";
+            const bool stays_broken = is_broken && is_assumed_broken(*job);
+            return stays_broken ? fail(text) : fail_unless_hook_may_end(facts, text);
+        }
         if (is_broken) return;
         if (has_failed) {
             const auto obstacle = record_.obstacles.find(key);

@@ -1,6 +1,7 @@
 #include "sim/tools/what_if/what_if.hpp"
 
 #include <span>
+#include <tuple>
 
 #include "engine/migration/release_effects.hpp"
 #include "engine/scheduler/rebalance/rebalance.hpp"
@@ -12,6 +13,7 @@
 #include "sim/scenario/reader/imported_cluster.hpp"
 #include "sim/script/workloads/job_builder.hpp"
 #include "sim/tools/what_if/readers.hpp"
+#include "sim/tools/what_if/rollback.hpp"
 #include "sim/tools/what_if/verdict.hpp"
 #include "sim/world/world.hpp"
 
@@ -134,6 +136,18 @@ public:
         return false;
     }
 
+    // A job's change meets its rollout as it is now, so that rollout must not end in the warm-up.
+    void pause_rollouts(const WhatIf& what_if) {
+        for (const state::JobKey& job : what_if.cases.front().changed_jobs) {
+            const auto deployment = what_if.state->view.latest_deployment(job);
+            if (!deployment || deployment->status() != "running") continue;
+            while (world_.leader() == nullptr && world_.now() < began_ + change_timeout)
+                world_.advance();
+            // It may have ended at once, as it would have in the real cluster.
+            std::ignore = update_deployment(*deployment, schema::UpdateDeploymentRequest::PAUSE);
+        }
+    }
+
     Result<WhatIfOutcome> run(const WhatIf& what_if) {
         const state::StateView before = world_.leader()->view();
         world_.part<Instances>().reset(world_, before, what_if.stuck);
@@ -155,6 +169,7 @@ public:
         for (const auto& request : requests) {
             if (auto sent = send(request); !sent) return tl::unexpected{sent.error()};
         }
+        resume_rollouts(what_if);
         change_machines(quorum);
         outcome_.has_settled =
             settle(outcome_.keeps_quorum() ? what_if.horizon : time_without_quorum);
@@ -199,6 +214,27 @@ private:
                                                 answer->response->failure().message());
     }
 
+    Result<void> update_deployment(const schema::Deployment& deployment,
+                                   schema::UpdateDeploymentRequest::Action action) {
+        auto request = std::make_shared<schema::Request>();
+        request->set_namespace_(deployment.namespace_());
+        request->mutable_update_deployment()->set_deployment_id(deployment.id());
+        request->mutable_update_deployment()->set_action(action);
+        return send(request);
+    }
+
+    // A new version cancels the paused deployment instead.
+    void resume_rollouts(const WhatIf& what_if) {
+        for (const state::JobKey& key : changes_.changed_jobs) {
+            const auto deployment = what_if.state->view.latest_deployment(key);
+            const state::JobPtr job = world_.leader()->view().job(key);
+            if (deployment && deployment->status() == "running" && job &&
+                job->version() == deployment->job_version())
+                std::ignore =
+                    update_deployment(*deployment, schema::UpdateDeploymentRequest::RESUME);
+        }
+    }
+
     Result<void> rebalance() {
         schema::RebalanceQuery query;
         for (const std::string& goal : changes_.rebalance_goals) query.add_goals(goal);
@@ -235,12 +271,7 @@ private:
             if (!deployment || promoted_.contains(job) ||
                 std::ranges::none_of(deployment->task_groups(), awaits))
                 continue;
-            auto request = std::make_shared<schema::Request>();
-            request->set_namespace_(job.namespace_);
-            request->mutable_update_deployment()->set_deployment_id(deployment->id());
-            request->mutable_update_deployment()->set_action(
-                schema::UpdateDeploymentRequest::PROMOTE);
-            if (!send(request)) continue;
+            if (!update_deployment(*deployment, schema::UpdateDeploymentRequest::PROMOTE)) continue;
             promoted_.insert(job);
             note("the canaries of " + job_label(job) + " are promoted");
         }
@@ -302,7 +333,9 @@ private:
             const auto has_failed = [&](const auto& one) {
                 return one->status() == "failed" && one->modify_index() > began_index_;
             };
-            if (is_broken || std::ranges::any_of(view.deployments_of(key), has_failed)) continue;
+            if (has_tried_broken_version(view, key) ||
+                std::ranges::any_of(view.deployments_of(key), has_failed))
+                continue;
             if (std::string text = obstacle_of(view, key); !text.empty())
                 obstacles_[key] = std::move(text);
         }
@@ -400,7 +433,10 @@ Result<void> run_seed(const WhatIf& what_if, unsigned seed, std::span<CaseResult
         if (progress) progress({seed, done, results.size(), simulated});
     };
     world.boot();
-    CaseRun{world, {}, report}.settle(warm_up_max);
+    const WhatIfCase no_changes;
+    CaseRun warm_up{world, no_changes, report};
+    warm_up.pause_rollouts(what_if);
+    warm_up.settle(warm_up_max);
     if (world.failure()) return fail(Errc::internal, world.failure()->message);
     if (world.leader() == nullptr) return fail(Errc::internal, "no simulated server leads");
     for (CaseResult& result : results) {

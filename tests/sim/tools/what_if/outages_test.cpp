@@ -165,6 +165,14 @@ TEST(WhatIfTemplates, a_renamed_service_or_tag_leaves_its_readers_without_it) {
             "api reads the service db with the tag primary, which loses its last instance");
 }
 
+TEST(WhatIfTemplates, a_new_version_that_reads_an_unknown_tag_is_doubted) {
+    const std::string block = hcl_template(R"({{ range nomadService "hush.db" }}{{ end }})");
+    const Prediction next = predict(db_and_api(hcl_template(reads_db)), {},
+                                    hcl_job("api", "count = 3\n" + off_first_node, block));
+    expect_answer(next, Survival::cannot_tell, "db with an unknown tag, which has no instance");
+    EXPECT_FALSE(next.text.contains("hush")) << next.text;
+}
+
 TEST(WhatIfTemplates, a_missing_variable_keeps_a_new_version_from_starting) {
     const std::string snapshot = snapshot_with(load_entry(hcl_job("web", "")));
     const auto run = [&](const std::string& text) {
@@ -398,6 +406,10 @@ TEST(WhatIfRollouts, a_version_that_stalls_is_followed_to_its_revert) {
         expect_answer(one, Survival::fails, "fails after 2m0s, and the job reverts to version 0");
         EXPECT_TRUE(one.job("web").reason.contains(obstacle)) << one.text;
         EXPECT_EQ((std::pair{one.job("web").running, one.job("web").missing}), (std::pair{2L, 0L}));
+        const Prediction broken =
+            predict(snapshot, {.assumed_broken = "crashes"}, hcl_job("web", group, task));
+        expect_answer(broken, Survival::fails, "does not get all its instances healthy");
+        EXPECT_TRUE(broken.job("web").reason.contains(obstacle)) << broken.text;
     }
     const Prediction cut =
         predict(snapshot, {.horizon = "1m"}, hcl_job("web", group, needs_variable));
@@ -412,6 +424,30 @@ TEST(WhatIfBroken, without_auto_revert_the_harm_stays) {
                   "keeps all its instances");
     expect_answer(predict_broken("auto_revert = true", "unhealthy"), Survival::fails,
                   "succeeds, because it watches no check");
+}
+
+// Version 1 would be stable 10 seconds later.
+std::string half_rolled_out(const std::string& group) {
+    return snapshot_with(load_entry(hcl_job("web", group, same_revision)) +
+                             "timeline: [{at: 40s, do: register-job, job: web}]\n",
+                         52s);
+}
+
+TEST(WhatIfBroken, a_file_cancels_the_rollout_that_runs) {
+    const std::string group = "count = 2\nupdate {\nauto_revert = true\n}\n";
+    expect_answer(predict(half_rolled_out(group), {.assumed_broken = "crashes"},
+                          hcl_job("web", group, "env { RELEASE = 3 }")),
+                  Survival::survives, "reverts to version 0");
+    expect_answer(predict(half_rolled_out(on_first_node + group), drain_first), Survival::survives,
+                  "deployments of these jobs end shortly before the change: web");
+}
+
+TEST(WhatIfBroken, a_file_that_only_calls_off_canaries_replaces_no_task) {
+    const std::string group = "count = 2\nupdate {\ncanary = 1\n}\n";
+    const std::string snapshot = half_rolled_out(group);
+    const Prediction back =
+        predict(snapshot, {.assumed_broken = "crashes"}, hcl_job("web", group, same_revision));
+    EXPECT_TRUE(back.text.contains("replaces no task")) << back.text;
 }
 
 TEST(WhatIfBroken, errors_name_the_remedy) {
