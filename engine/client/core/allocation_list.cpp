@@ -103,7 +103,13 @@ void Client::Core::drop_unlisted(const schema::AllocationList& list, Turn& turn)
     bool keeps_unlisted = false;
     for (auto& [id, runner] : runners_) {
         if (listed_.contains(id)) continue;
-        if (list.is_held() && ownership_.state_replaced() && !runner.tasks().all_dead()) {
+        const bool is_taken_over =
+            list.is_held() && ownership_.state_replaced() && !runner.tasks().all_dead();
+        // One that has not started may wait for a predecessor, which no list names any more.
+        const bool has_started = std::ranges::any_of(
+            runner.tasks(), [](const auto& task) { return task.second.attempt() != 0; });
+        if (is_taken_over && !has_started) SOMETIMES("client.unlisted_before_its_start");
+        if (is_taken_over && has_started) {
             turn.report(Severity::warning, "the snapshot lacks allocation " + id.text() +
                                                ", which is stopped after the release");
             takeover_.note_unlisted(id);
