@@ -40,6 +40,8 @@ public:
         const std::string& from = was_.status();
         if (now_.status() == "running" && !now_.is_multiregion()) check_description();
         if (from == now_.status()) return;
+        require(now_.is_multiregion() || (now_.rollout_id().empty() && now_.status() != "pending"),
+                "is part of a rollout over regions, but is not marked so");
         require(!now_.status_description().empty() &&
                     now_.status_description() != was_.status_description(),
                 "does not describe its status");

@@ -46,6 +46,10 @@ void check_host_volume(const Commit& commit, const schema::HostVolume* was,
 // A key stays while it may have signed the identity that a task holds.
 void check_key_removal(const Commit& commit, const schema::RootKeyChange& change) {
     const auto key = commit.before.find<state::RootKeys>(state::to_uuid(change.remove()));
+    if (key)
+        commit.require("records",
+                       (key->state() == "active") == commit.refusal.contains("active root key"),
+                       "a root key", "is kept or removed against its state " + key->state());
     if (!key || change.force() || key->state() == "prepublished") return;
     const auto is_given = [](const auto& identity) { return identity.env() || identity.file(); };
     const auto holds_one = [&](const schema::Task& task) {

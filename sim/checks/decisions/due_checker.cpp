@@ -6,6 +6,7 @@
 
 #include "engine/base/sometimes.hpp"
 #include "engine/control/leader/leader.hpp"
+#include "engine/schema/autopilot.pb.h"
 #include "engine/schema/periodic_launch.pb.h"
 #include "engine/schema/scheduler_configuration.pb.h"
 #include "engine/schema/variable.pb.h"
@@ -89,6 +90,26 @@ model::Obligations move_obligations(const World& world, const model::Fleet& flee
         if (first->status() == "pending" && takes_room) return {};
     }
     return {{"go on with the " + first->status() + " move of " + first->name()}};
+}
+
+// "Autopilot removes a dead server after a minute." One dead voter among three or more may go.
+std::optional<model::Obligation> dead_server_obligation(const World& world,
+                                                        const ServerProcess& leader) {
+    const state::StateView& view = leader.view();
+    const auto settings = view.find<state::AutopilotSettings>(state::OnlyRow::only);
+    const std::size_t voters = leader.conf().voters.size();
+    if (view.feature_level() < state::newest_level || voters < 3 ||
+        (settings && (!settings->cleanup_dead_servers() || voters <= settings->min_quorum())))
+        return std::nullopt;
+    for (const ServerProcess& server : world.servers) {
+        if (!server.runs() && leader.conf().votes(server.raft_id()))
+            return model::Obligation{
+                "remove the dead server " + std::to_string(server.number() + 1),
+                {},
+                {},
+                std::chrono::seconds{80}};
+    }
+    return std::nullopt;
 }
 
 // A timer retries a job whose plans were rejected or whose evaluation has failed.
@@ -191,6 +212,8 @@ void DueChecker::poll(World& world) {
                        waits_[item.obligation.action] = earlier[item.obligation.action]);
     };
     for (const auto& [job, items] : items_) std::ranges::for_each(items, sample);
+    if (auto obligation = dead_server_obligation(world, *leader))
+        sample({"due", std::move(*obligation)});
     for (const state::NodePtr& node : view.nodes()) {
         if (node->status() == "ready" &&
             world.part<HeartbeatLog>().is_overdue(world, *leader, state::to_uuid(node->id())))

@@ -8,6 +8,7 @@
 #include "engine/schema/node_pool.pb.h"
 #include "engine/schema/objects/placement_batch.hpp"
 #include "engine/schema/objects/placement_scores.hpp"
+#include "engine/state/features.hpp"
 #include "sim/checks/decisions/commit.hpp"
 #include "sim/checks/decisions/model_reader.hpp"
 #include "sim/checks/decisions/records_text.hpp"
@@ -220,6 +221,7 @@ std::size_t PlanChecker::review(World& world, const server::ComputePlan& order,
     const model::Fleet fleet =
         model::with_job(reader.sampled_fleet(world, order.view, std::move(nodes)), records);
     model::PlanCase plan{fleet, records, output, settings_for(order.view, records.job), order.wall};
+    plan.deploys_system_jobs = order.view.feature_level() >= state::scheduler_level;
     if (!order.nodes.is_all()) {
         plan.is_in_part = [&](const model::Host& host) {
             return order.nodes.holds(state::to_uuid(host.id()));

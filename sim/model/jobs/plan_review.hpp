@@ -23,6 +23,7 @@ struct PlanCase {
     const schema::SchedulerOutput& output;
     schema::SchedulerConfiguration settings;  // for the job's node pool
     WallTime now;
+    bool deploys_system_jobs{};  // the cluster's feature level allows that
     // A plan that runs beside others gets only a part of the nodes. Empty means all of them.
     std::function<bool(const Host&)> is_in_part{};
     Instances placed{};   // in the order in which the scheduler has placed them

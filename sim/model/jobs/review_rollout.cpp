@@ -30,7 +30,7 @@ std::string wrong_start(const PlanCase& plan, const schema::TaskGroup& group) {
     const std::int64_t outdated = outdated_count(plan, group);
     const bool deploys = update.max_parallel() > 0 && !job.type().ends_with("batch");
     if (own == groups.end())
-        return deploys && outdated > 0 && job.type() == "service"
+        return deploys && outdated > 0 && (job.type() == "service" || plan.deploys_system_jobs)
                    ? "is updated without a deployment"
                    : "";
     if (!deploys) return "gets a deployment, although it has none";
