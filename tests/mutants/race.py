@@ -32,7 +32,7 @@ def fails_without_mutant(command: list[str | Path]) -> bool:
 def by_hunt(copy: Path, number: int, seed: int, limit: int) -> Find:
     with tempfile.TemporaryDirectory() as folder:
         result = Result([copy / "build/dev/bin/sim", "hunt", copy / SWARM, "--cpu", f"{limit}s", "--seed", str(seed), "--threads", "1",
-                         "--failures", "1", "--shrink", "0", "--json", "--corpus", folder, "-o", folder], number, 2 * limit + 60)
+                         "--failures", "1", "--shrink", "0", "--json", "--corpus", folder, "-o", copy / "build/failures"], number, 2 * limit + 60)
         failures = json.loads(result.told)["failures"]
         if failures and fails_without_mutant([copy / "build/dev/bin/sim", "run", failures[0]["file"]]):
             return Find("", result.seconds)

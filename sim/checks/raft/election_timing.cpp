@@ -156,7 +156,14 @@ void ElectionTiming::remember_step(Member& member, const raft::Raft& after,
     // A server does not stand before it has applied a change of the members, or a snapshot.
     const bool may_stand = is_follower && after.conf().votes(after.id()) && after.next_deadline() &&
                            !after.log().snapshot_pending() && !after.log().unapplied_conf_change();
-    if (!member.quiet_since || has_changed || is_led || member.is_asked_to_vote ||
+    // After a pause, a server may stand and meet a waiting response within one step.
+    const bool has_stood = std::ranges::any_of(effects, [](const server::Effect& effect) {
+        const raft::Message* const message = raft_message_in(effect);
+        return message != nullptr && asks_for_vote(*message);
+    });
+    if (has_stood && is_follower && !has_changed && !is_led)
+        SOMETIMES("checks.candidacy_within_one_step");
+    if (!member.quiet_since || has_changed || has_stood || is_led || member.is_asked_to_vote ||
         member.is_released)
         member.quiet_since = member.now;
     if (!may_stand) member.quiet_since.reset();
