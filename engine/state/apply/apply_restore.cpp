@@ -12,6 +12,7 @@
 #include <type_traits>
 #include <vector>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/schema/wire/decoding.hpp"
 #include "engine/state/apply/apply.hpp"
 #include "engine/state/apply/restored_indexes.hpp"
@@ -78,6 +79,7 @@ public:
     [[nodiscard]] AllocationPtr copy(const AllocationRow& row, const JobPtr& job) const {
         const auto body = copy(row.body.unpack());
         body->set_job_create_index(job->create_index());
+        body->set_job_version(job->version());
         if (level_ >= reindexing_level) {
             body->set_modify_index(index_);
             body->set_alloc_modify_index(index_);
@@ -140,6 +142,18 @@ constexpr bool is_restored =
     !std::is_same_v<Kind, Servers> && !std::is_same_v<Kind, RestorationPieces> &&
     !std::is_same_v<Kind, UnconfirmedNodes>;
 
+// Purged jobs with one ID may get the same create index in a short log. Their records must stay
+// apart, because an allocation's group may exist in only one of them.
+JobPtr with_own_key(std::shared_ptr<schema::Job> job, std::set<AllocationJobKey>& keys,
+                    std::uint32_t level) {
+    while (level >= index_order_level &&
+           !keys.insert({key_of(*job), job->create_index(), job->version()}).second) {
+        SOMETIMES("state.purged_jobs_share_index");
+        job->set_version(job->version() + 1);
+    }
+    return job;
+}
+
 void copy_rows(const Tables& from, TableWriter& write, std::uint32_t level) {
     const RowCopier rows{from, write.index(), level};
     for_each_plain_kind([&]<class Kind>(Kind) {
@@ -151,9 +165,10 @@ void copy_rows(const Tables& from, TableWriter& write, std::uint32_t level) {
         write.set_scheduler_configuration(rows.copy(*row));
     }
     std::map<AllocationJobKey, JobPtr> jobs;  // many allocations share one
+    std::set<AllocationJobKey> keys;
     for (const auto& row : from.of<Allocations>().all()) {
         JobPtr& job = jobs[job_key_of(*row)];
-        if (!job) job = rows.copy(*row->job);
+        if (!job) job = with_own_key(rows.copy(*row->job), keys, level);
         write.put_allocation(rows.copy(*row, job));
     }
 }

@@ -47,6 +47,14 @@ bool is_kept_older(std::string_view table, const Message& found, const Message& 
             reflection.GetUInt64(found, field) < reflection.GetUInt64(expected, field))
             reflection.SetUInt64(copy.get(), field, reflection.GetUInt64(expected, field));
     }
+    // "Purged jobs with one ID may get higher versions."
+    const bool is_job = table == "allocation_jobs";
+    const auto* const version =
+        found.GetDescriptor()->FindFieldByName(is_job ? "version" : "job_version");
+    if ((is_job || table == "allocations") &&
+        number_in(found, is_job ? "create_index" : "job_create_index") == 1 &&
+        number_in(found, version->name()) > number_in(expected, version->name()))
+        found.GetReflection()->SetUInt64(copy.get(), version, number_in(expected, version->name()));
     return has_word(tables_of_jobs, table) && are_equal(*copy, expected, ignored);
 }
 
