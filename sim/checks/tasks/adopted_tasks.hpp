@@ -14,9 +14,13 @@ public:
                            std::span<const client::Input> inputs) override;
     void task_started(World& world, const NodeProcess& node, const schema::Allocation& allocation,
                       const client::TaskKey& key) override;
+    // A restore may bring back an allocation that its node has forgotten.
+    void allocation_files_deleted(World& /*world*/, const Uuid& allocation) override {
+        restarted_.insert(allocation);
+    }
 
 private:
-    std::set<Uuid> restarted_;  // an operator has restarted all tasks of these allocations
+    std::set<Uuid> restarted_;  // all tasks of these allocations may run again
 };
 
 }  // namespace drover::sim

@@ -5,9 +5,12 @@
 
 #include "engine/schema/request.pb.h"
 #include "engine/schema/server.pb.h"
+#include "engine/state/rules/scheduler_configuration.hpp"
 #include "sim/scenario/verb.hpp"
+#include "sim/script/workloads/cluster_import.hpp"
 #include "sim/script/workloads/job_builder.hpp"
 #include "sim/script/workloads/members.hpp"
+#include "sim/script/workloads/rollouts.hpp"
 #include "sim/world/world.hpp"
 
 namespace drover::sim {
@@ -78,11 +81,15 @@ void Backups::restore(World& world) {
     request.mutable_restore_snapshot()->set_file(saved_->snapshot_file());
     send_to_leader(world, request, [](World& later, const server::ResponsePtr&) {
         later.part<Backups>().restored(later);
+        // A snapshot from the time of an import brings its hold back.
+        if (later.part<Backups>().has_imported_ && later.part<ClusterImport>().settled() &&
+            state::is_held(later.most_advanced()->view()))
+            later.part<Rollouts>().wish(later, hold_request(false), "cluster.released", "");
     });
 }
 
-// The snapshot is not kept, because nobody would release the hold of a later restore. A response
-// arrives within a step of its server, so what ends a process waits for an event of its own.
+// A response arrives within a step of its server, so what ends a process waits for an event of its
+// own.
 void Backups::import_held_state(World& world, std::function<void(World&)> then) {
     const auto restore = [then = std::move(then)](World& later, const server::ResponsePtr& saved) {
         later.part<Backups>().has_imported_ = true;
