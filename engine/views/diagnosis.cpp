@@ -207,7 +207,7 @@ private:
         for (const auto* const row : failures_) {
             schema::GroupStatus& group = result_.groups.at(row->body.task_group());
             const std::int64_t present =
-                placed(group) - replaced_unknown_[group.name()] -
+                placed_once(group) -
                 (row->job->version() == job_->version() ? group.outdated() : 0);
             if (newest.at(slot_of(*row)) > state::placement_order(*row) ||
                 (!is_on_all_nodes_ && present >= group.desired()) || is_left_behind(*row))
@@ -229,18 +229,24 @@ private:
         return follow_up && follow_up->wait_until() != 0;
     }
 
+    // An unknown allocation and its replacement are one instance.
+    [[nodiscard]] std::int64_t placed_once(const schema::GroupStatus& group) const {
+        const auto replaced = replaced_unknown_.find(group.name());
+        return placed(group) - (replaced == replaced_unknown_.end() ? 0 : replaced->second);
+    }
+
     void examine_deployment() {
         auto cause = deployment_cause(view_, job_);
         if (!cause) return;
         // A failed deployment holds nothing back once every instance has its version.
-        const bool is_rolled_out = std::ranges::all_of(result_.groups, [](const auto& one) {
+        const bool is_rolled_out = std::ranges::all_of(result_.groups, [&](const auto& one) {
             const schema::GroupStatus& group = one.second;
-            return group.outdated() + group.failed() == 0 && placed(group) >= group.desired();
+            return group.outdated() + group.failed() == 0 && placed_once(group) >= group.desired();
         });
         if (cause->severity() == Cause::FAILING && is_rolled_out) cause->clear_wait();
         // Canaries on trial hold back only the instances that a group lacks.
-        const bool lacks_instances = std::ranges::any_of(result_.groups, [](const auto& one) {
-            return placed(one.second) < one.second.desired();
+        const bool lacks_instances = std::ranges::any_of(result_.groups, [&](const auto& one) {
+            return placed_once(one.second) < one.second.desired();
         });
         if (cause->severity() == Cause::UPDATING && !lacks_instances) cause->clear_wait();
         result_.causes.add(std::move(*cause));
