@@ -99,7 +99,9 @@ private:
         listed(allocation_, row->client_status(), now_);
         // After a restore, the agent ignores the lists that have only changes.
         if (row->alloc_modify_index() != progress_.modify_index) return;
+        // New servers may give a later change the index that an earlier one had.
         if (row->alloc_modify_index() == allocation_.row->alloc_modify_index() &&
+            row->deployment_id() == allocation_.row->deployment_id() &&
             row->desired_status() == allocation_.row->desired_status())
             return;
         const auto job = listed_job(*step_.list, *row);

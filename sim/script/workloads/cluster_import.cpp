@@ -65,12 +65,17 @@ client::StoredBytes edited_record(const client::StoredBytes& bytes, const auto& 
     return std::make_shared<const std::string>(record.SerializeAsString());
 }
 
-// New servers refuse a node that the snapshot lacks, until an operator runs `node abandon-cluster`.
+// New servers refuse a node that their state lacks, until an operator runs `node abandon-cluster`.
+// That includes one that they have collected before it has ever reached them.
 void abandon_while_unknown(World& world, std::uint32_t number, bool has_waited) {
     NodeProcess& node = world.nodes[number];
     const ServerProcess* const server = world.most_advanced();
-    if (server != nullptr && server->view().node(node.id())) return;
-    if (has_waited && server != nullptr && node.agent_runs()) node.requests.abandon_cluster(world);
+    if (has_waited && server != nullptr && node.agent_runs()) {
+        const state::NodePtr row = server->view().node(node.id());
+        if (!row && restore_index_of(*server) > 1) node.requests.abandon_cluster(world);
+        if (row && row->status() == "ready" && row->modify_index() > restore_index_of(*server))
+            return;
+    }
     world.after(std::chrono::seconds{10},
                 [number](World& later) { abandon_while_unknown(later, number, true); });
 }
