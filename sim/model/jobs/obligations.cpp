@@ -122,8 +122,9 @@ private:
         for (const QuotaClaim* const claim : kept_room(*claims->second)) {
             const Instance& one = claim->one;
             if (one->task_group() != group_.name() || claim->may_run || is_per_node(job_)) continue;
-            // Batch work that was taken away ends as `complete`. It runs again once it has a node.
-            if (job_.type() == "batch" && one.is("complete")) {
+            // Batch work that was taken away or lost runs again once it has a node, unless stopped
+            // work counts as done in its place.
+            if (job_.type() == "batch" && (one.is("complete") || one.is("lost"))) {
                 obligations.push_back({.action = "repeat " + one.text() + ", or free its quota",
                                        .fit = fits_anywhere(fleet_, {job_, group_, one->name()})});
             } else {

@@ -29,10 +29,11 @@ std::string wrong_start(const PlanCase& plan, const schema::TaskGroup& group) {
     const auto own = std::ranges::find(groups, group.name(), &schema::DeploymentState::group);
     const std::int64_t outdated = outdated_count(plan, group);
     const bool deploys = update.max_parallel() > 0 && !job.type().ends_with("batch");
+    // "The deployment of a system job starts only once a node has room for the new version."
+    const bool is_due =
+        job.type() == "service" || (plan.deploys_system_jobs && !plan.placed.empty());
     if (own == groups.end())
-        return deploys && outdated > 0 && (job.type() == "service" || plan.deploys_system_jobs)
-                   ? "is updated without a deployment"
-                   : "";
+        return deploys && outdated > 0 && is_due ? "is updated without a deployment" : "";
     if (!deploys) return "gets a deployment, although it has none";
     if (own->auto_revert() != update.auto_revert() ||
         own->auto_promote() != update.auto_promote() ||
