@@ -22,6 +22,11 @@ bool has_verb(const Scenario& scenario, std::string_view name) {
                                [&](const Step& step) { return step.verb->form.name == name; });
 }
 
+bool is_fixed(const Scenario& scenario) {
+    return scenario.regions || has_verb(scenario, "replace-servers") ||
+           has_verb(scenario, "resume-evaluations") || has_verb(scenario, "release-cluster");
+}
+
 DrawnCluster cluster_traits(const Scenario& scenario) {
     const Cluster& spec = scenario.cluster;
     DrawnCluster cluster;
@@ -100,8 +105,7 @@ bool forbids_steps(const JobLoad& load) {
 }  // namespace
 
 ScenarioTraits traits_of(const Scenario& scenario) {
-    ScenarioTraits traits{
-        cluster_traits(scenario), {}, scenario.regions || has_verb(scenario, "replace-servers")};
+    ScenarioTraits traits{cluster_traits(scenario), {}, is_fixed(scenario)};
     if (traits.is_fixed || scenario.swarm.enabled || traits.cluster.nodes == 0 ||
         std::ranges::any_of(scenario.jobs, forbids_steps))
         return traits;

@@ -13,8 +13,9 @@ struct ScenarioTraits {
     DrawnCluster cluster;
     // The jobs that a drawn step may name. If there is none, the scenario takes no drawn step.
     std::vector<DrawnJob> jobs;
-    // Any further fault may break its premise: a region's steps have tight deadlines, and a node
-    // that still has tasks never joins new, empty servers.
+    // Any further fault may break its premise: a region's steps have tight deadlines, a node
+    // that still has tasks never joins new, empty servers, and scheduling stays paused if the one
+    // request that resumes it is lost.
     bool is_fixed{};
 };
 

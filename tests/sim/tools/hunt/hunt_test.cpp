@@ -112,6 +112,20 @@ TEST(HuntMutations, KeepWrittenStepsAndDropWrittenConditions) {
     EXPECT_GT(distinct.size(), 20U);
 }
 
+TEST(HuntMutations, AddNoFaultThatCouldLoseTheRequestThatEndsAHold) {
+    const Parent parent = parent_from(R"(format: sim/1
+name: held
+cluster: {servers: 1, nodes: [{count: 1}]}
+load: [{job: {id: web}}]
+timeline: [{at: 5s, do: hold-cluster}, {at: 9s, do: release-cluster}]
+phases: [{name: chaos, for: 10s}, {name: liveness, converge: 1m}]
+)");
+    Prng prng{1};
+    Document mutated = mutate({parent}, prng);
+    mutated.erase("seed");
+    EXPECT_EQ(mutated.yaml(), parent.document.yaml());
+}
+
 TEST(HuntMutations, OfDrawnScenariosAreValid) {
     const Scenario swarm =
         hunted_file("format: sim/1\nname: all\nswarm: {draw: everything}").scenario;
