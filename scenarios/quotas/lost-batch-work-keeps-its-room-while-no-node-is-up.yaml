@@ -37,4 +37,3 @@ timeline:
 phases:
   - {name: chaos, for: 200s}
   - {name: liveness, converge: 10m}
-seed: 650328759
