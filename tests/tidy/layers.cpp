@@ -58,8 +58,7 @@ const std::map<std::string, std::string>& layers_by_parent() {
         {"sim/", "cli > tools > run > checks > script > world > scenario model"},
         {"sim/tools/",
          "what_if upgrade_plan replay real explore hunt > upgrade_proof shrink timeline "
-         "crash_points "
-         "coverage > downtime"},
+         "crash_points > coverage downtime"},
         {"sim/run/", ". > regions > narration"},
         {"sim/script/", "verbs > faults > workloads draw"},
         {"sim/model/", "jobs > placement tasks access > ."},
