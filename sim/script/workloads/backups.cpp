@@ -93,7 +93,7 @@ void Backups::restore(World& world) {
 void Backups::import_held_state(World& world, std::function<void(World&)> then) {
     const auto restore = [then = std::move(then)](World& later, const server::ResponsePtr& saved) {
         later.part<Backups>().has_imported_ = true;
-        if (may_replace_servers(later)) later.part<Backups>().replace_servers(later);
+        if (may_replace_servers(later)) later.part<Backups>().move_to_new_servers(later);
         schema::Request request;
         request.mutable_restore_snapshot()->set_file(saved->snapshot_file());
         send_to_leader(later, request, [then](World& last, const server::ResponsePtr&) {
@@ -111,7 +111,16 @@ void Backups::import_held_state(World& world, std::function<void(World&)> then) 
     });
 }
 
+void Backups::move_to_new_servers(World& world) {
+    note_allocations(world);
+    for (const Uuid& id : unowned_) {
+        if (world.most_advanced()->view().allocation(id)) imported_.insert(id);
+    }
+    replace_servers(world);
+}
+
 void Backups::restored(World& world) {
+    imported_.clear();
     note_allocations(world);
     const state::StateView& view = world.most_advanced()->view();
     std::erase_if(unowned_, [&](const Uuid& id) { return view.allocation(id) != nullptr; });
@@ -139,6 +148,11 @@ void Backups::note_allocations(const World& world) {
     for (const NodeProcess& node : world.nodes) {
         for (const auto& task : node.tasks.running()) unowned_.insert(task.key.allocation);
     }
+}
+
+void Backups::task_ended(World& /*world*/, const NodeProcess& /*node*/, const client::TaskKey& key,
+                         const client::ExitStatus& status) {
+    if (status.signal == 0 && imported_.contains(key.allocation)) unowned_.erase(key.allocation);
 }
 
 void Backups::step_performed(World& world, const Step& step, std::optional<std::uint32_t> machine) {

@@ -38,12 +38,16 @@ public:
                         const std::vector<server::Effect>& effects) override;
     // Fails the run if the current cluster state has never contained the allocation.
     void allocation_files_deleted(World& world, const Uuid& allocation) override;
+    // Imported work that ends by itself before the restore is collected like any finished work.
+    void task_ended(World& world, const NodeProcess& node, const client::TaskKey& key,
+                    const client::ExitStatus& status) override;
     // An operator may remove such files.
     void step_performed(World& world, const Step& step,
                         std::optional<std::uint32_t> machine) override;
 
 private:
     void note_allocations(const World& world);
+    void move_to_new_servers(World& world);
     void restored(World& world);
 
     server::ResponsePtr saved_;
@@ -54,6 +58,7 @@ private:
     std::uint32_t restore_count_{};
     std::optional<Instant> restored_at_;
     std::set<Uuid> unowned_;
+    std::set<Uuid> imported_;   // those of `unowned_` that the snapshot on its way contains
     std::set<Uuid> collected_;  // `node gc` removes their files once their tasks have stopped
 };
 
