@@ -2,9 +2,12 @@
 
 #include <vector>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/schema/job.pb.h"
 #include "engine/schema/request.pb.h"
+#include "engine/state/rules/scheduler_configuration.hpp"
 #include "engine/state/view.hpp"
+#include "sim/script/workloads/cluster_import.hpp"
 #include "sim/script/workloads/job_builder.hpp"
 #include "sim/script/workloads/workload.hpp"
 #include "sim/world/world.hpp"
@@ -55,7 +58,22 @@ std::string Rollouts::refusals_text() const {
     return text;
 }
 
+void Rollouts::poll(World& world) {
+    if (!has_unanswered_hold_ || !is_released_ || !settled()) return;
+    const ServerProcess* const server = world.most_advanced();
+    if (server == nullptr || !state::is_held(server->view())) return;
+    if (!world.part<ClusterImport>().settled()) return;
+    SOMETIMES("workloads.late_hold_released");
+    release(world);
+}
+
+void Rollouts::release(World& world) {
+    is_released_ = true;
+    begin(world, {hold_request(false), "cluster.released", "default", {}});
+}
+
 void Rollouts::begin(World& world, Wish wish) {
+    if (wish.request->set_scheduler_configuration().configuration().held()) is_released_ = false;
     open_.insert_or_assign(++wishes_, std::move(wish));
     ask(world, wishes_);
 }
@@ -90,10 +108,9 @@ void Rollouts::answered(World& world, std::uint64_t number, const Answer& answer
         world.marks.add_decision(wish.mark, !granted);
         if (!granted) note_refusal(wish.mark, answer.response->failure().message());
         if (granted && wish.release_after) {
-            world.after(*wish.release_after, [](World& later) {
-                later.part<Rollouts>().begin(
-                    later, {hold_request(false), "cluster.released", "default", {}});
-            });
+            has_unanswered_hold_ = has_unanswered_hold_ || wish.repeated;
+            world.after(*wish.release_after,
+                        [](World& later) { later.part<Rollouts>().release(later); });
         }
         if (granted) world.notify(&Observer::write_acknowledged, *answer.response);
         // A try without an answer may have worked, and its rollout then refuses the repetition.

@@ -16,7 +16,7 @@ namespace drover::sim {
 
 class World;
 
-class Rollouts final : public Part {
+class Rollouts final : public Observer {
 public:
     explicit Rollouts(const Prng& root) : prng_{root.stream("rollouts")} {}
 
@@ -35,6 +35,9 @@ public:
     // Returns the latest error for each kind of request. Each line begins with a newline.
     [[nodiscard]] std::string refusals_text() const;
 
+    // A request for a hold that timed out may take effect after the release, which is then repeated.
+    void poll(World& world) override;
+
 private:
     struct Wish {
         server::RequestPtr request;  // but for its id: asked again, it is another request
@@ -46,11 +49,13 @@ private:
         std::optional<Duration> release_after{};  // of a hold, from its acknowledgement
     };
     void begin(World& world, Wish wish);
+    void release(World& world);
     void ask(World& world, std::uint64_t number);
     void answered(World& world, std::uint64_t number, const Answer& answer);
 
     Prng prng_;
     std::uint64_t wishes_ = 0;
+    bool has_unanswered_hold_{}, is_released_{};
     std::map<std::string, std::uint64_t> scaled_at_;  // by job: the index of its latest count
     std::map<std::uint64_t, Wish> open_;
     std::map<std::string, std::string> errors_;  // by mark
