@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/client/handover/start_gate.hpp"
 #include "engine/client/instants.hpp"
 #include "engine/schema/node.pb.h"
@@ -40,6 +41,13 @@ void AllocationWatch::ask_anew(Instant now) {
 void AllocationWatch::start_over(Instant now) {
     forget_index();
     phase_ = Resting{now};
+}
+
+void AllocationWatch::end_backoff(Instant now) {
+    auto* const resting = std::get_if<Resting>(&phase_);
+    if (failures_ == 0 || resting == nullptr || resting->next_at <= now) return;
+    SOMETIMES("client.heartbeat_ends_pull_backoff");
+    resting->next_at = now;
 }
 
 std::optional<Instant> AllocationWatch::deadline() const {

@@ -32,6 +32,8 @@ public:
     void ask_anew(Instant now);
     // The same in any case: an answer that is on its way may be very old.
     void start_over(Instant now);
+    // The servers are back. They take the node for ready, so it must hear their orders without delay.
+    void end_backoff(Instant now);
     [[nodiscard]] std::uint64_t index() const { return index_; }
 
     void advance(const StartGate& gate, bool awaits_release, Post& post, Turn& turn);

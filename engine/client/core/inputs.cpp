@@ -139,7 +139,9 @@ void Client::Core::on(const RequestFailed& input, Turn& turn) {
 bool Client::Core::on_registration(const ResponseReceived& input, Turn& turn) {
     const bool was_registered = registration_.registered();
     const bool was_rejected = !registration_.rejection().empty();
+    const bool was_failing = registration_.is_failing();
     if (!registration_.on(input, post_, turn)) return false;
+    if (was_failing && !registration_.is_failing()) watch_.end_backoff(turn.now);
     if (was_registered && !registration_.registered()) watch_.forget_index();
     if (!was_registered && registration_.registered())
         reports_.registered_at(input.response->index());

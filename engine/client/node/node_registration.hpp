@@ -26,6 +26,7 @@ public:
     explicit NodeRegistration(Instant now) : last_success_{now}, phase_{Unregistered{now}} {}
 
     [[nodiscard]] bool registered() const;
+    [[nodiscard]] bool is_failing() const { return failures_ != 0; }
     // Not empty from when servers refuse the node, which holds allocations, until some accept it.
     [[nodiscard]] const std::string& rejection() const { return rejection_; }
     // When no heartbeat will have reached the servers for so long. Never before the next has had
