@@ -35,7 +35,7 @@ public:
     // Returns the latest error for each kind of request. Each line begins with a newline.
     [[nodiscard]] std::string refusals_text() const;
 
-    // A request for a hold that timed out may take effect after the release, which is then repeated.
+    // Repeats the release if a request for a hold that timed out takes effect after it.
     void poll(World& world) override;
 
 private:
