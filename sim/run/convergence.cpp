@@ -229,19 +229,22 @@ std::string no_orphans(const Sight& sight) {
     return {};
 }
 
-// An agent's disk would fill up with the records of what it has forgotten.
+// An agent must delete the records of a removed allocation and of its job, or its disk fills up.
 std::string leftover_record(const NodeProcess& node) {
     namespace records = client::records;
     if (!node.agent_runs() || !node.release().empty()) return {};
     std::set<std::string> used_jobs;
+    bool has_damaged_record = false;
     const NodeDisk::Records& stored = node.disk.records();
     for (const auto& [key, value] : stored) {
         const std::optional<Uuid> id = records::allocation_of(key);
         if (!id) continue;
         if (!node.progress(*id)) return node.name() + " keeps a record of allocation " + id->text();
-        if (node.disk.has_damaged(*id)) return {};  // the name of its job may be lost
+        has_damaged_record = has_damaged_record || node.disk.has_damaged(*id);
         if (key == records::job_name_key(*id)) used_jobs.insert(records::job_key(*value));
     }
+    // A damaged record may no longer name its job, so that job's record cannot be told from a leak.
+    if (has_damaged_record) return {};
     for (const auto& [key, value] : stored) {
         if (key.starts_with(records::job_key("")) && !used_jobs.contains(key))
             return node.name() + " keeps the record of a job that none of its allocations has";
