@@ -32,7 +32,7 @@ public:
     void ask_anew(Instant now);
     // The same in any case: an answer that is on its way may be very old.
     void start_over(Instant now);
-    // The servers are back and take the node for ready, so it must ask for its work at once.
+    // Retries a failed query at once. It is called when a heartbeat succeeds after failures.
     void end_backoff(Instant now);
     [[nodiscard]] std::uint64_t index() const { return index_; }
 

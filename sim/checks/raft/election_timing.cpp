@@ -156,7 +156,7 @@ void ElectionTiming::remember_step(Member& member, const raft::Raft& after,
     // A server does not stand before it has applied a change of the members, or a snapshot.
     const bool may_stand = is_follower && after.conf().votes(after.id()) && after.next_deadline() &&
                            !after.log().snapshot_pending() && !after.log().unapplied_conf_change();
-    // After a pause, a server may stand and meet a waiting response within one step.
+    // After a pause, a server may start an election and lose it within one step.
     const bool has_stood = std::ranges::any_of(effects, [](const server::Effect& effect) {
         const raft::Message* const message = raft_message_in(effect);
         return message != nullptr && asks_for_vote(*message);

@@ -88,8 +88,8 @@ void Backups::restore(World& world) {
     });
 }
 
-// A response arrives within a step of its server, so what ends a process waits for an event of its
-// own.
+// A response callback runs inside a step of its server. It must not stop that server, so the
+// replacement of the servers is scheduled as a separate event.
 void Backups::import_held_state(World& world, std::function<void(World&)> then) {
     const auto restore = [then = std::move(then)](World& later, const server::ResponsePtr& saved) {
         later.part<Backups>().has_imported_ = true;

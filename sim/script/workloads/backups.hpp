@@ -58,7 +58,7 @@ private:
     std::uint32_t restore_count_{};
     std::optional<Instant> restored_at_;
     std::set<Uuid> unowned_;
-    std::set<Uuid> imported_;   // those of `unowned_` that the snapshot on its way contains
+    std::set<Uuid> imported_;   // the allocations of `unowned_` that the snapshot contains
     std::set<Uuid> collected_;  // `node gc` removes their files once their tasks have stopped
 };
 
