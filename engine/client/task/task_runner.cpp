@@ -87,7 +87,8 @@ TaskRunner::TaskRunner(const Assignment& assignment, std::string name, const Rec
     if (record.has_first_start_ns())
         first_start_ = std::min(now, Instant{Duration{record.first_start_ns()}});
     const events::PendingRestart restart = events::pending_restart(state());
-    restart_asked_ = stage_ == Record::STARTED && restart == events::PendingRestart::requested;
+    restart_asked_ = stage_ == Record::STARTED ? restart == events::PendingRestart::requested
+                                               : record.restarts_once_started();
     is_unhealthy_ = stage_ == Record::STARTED && restart == events::PendingRestart::unhealthy;
     const schema::TaskEvent* const failure = events::pending_failure(state());
     setup_failed_ = stage_ == Record::STARTED && failure != nullptr;
@@ -106,7 +107,7 @@ TaskFacts TaskRunner::facts() const {
 }
 
 bool TaskRunner::will_keep_running() const {
-    return stage_ == Record::ANNOUNCED || (stage_ == Record::STARTED && !restart_asked_);
+    return (stage_ == Record::ANNOUNCED || stage_ == Record::STARTED) && !restart_asked_;
 }
 
 bool TaskRunner::process_expected() const {
@@ -422,13 +423,13 @@ void TaskRunner::start_again(Duration delay, const std::string& reason, Turn& tu
 bool TaskRunner::restart(Turn& turn) {
     if (kill_ || is<Waiting>() || is<Lost>() || is<Dead>()) return false;
     if (restart_asked_) return true;
-    note(events::restart_signaled(), turn);
     if (is<BackingOff>()) {
         SOMETIMES("client.restart_during_backoff");
         phase_ = BackingOff{turn.now};
-        return true;
+    } else {
+        restart_asked_ = true;  // what is only being started is stopped once it runs
     }
-    restart_asked_ = true;  // what is only being started is stopped once it runs
+    note(events::restart_signaled(), turn);
     return true;
 }
 
@@ -582,6 +583,7 @@ StateWriteId TaskRunner::save(Record::Stage stage, Turn& turn) {
     record.set_attempt(attempt_);
     record.set_is_adopted(is_adopted());
     if (stage == Record::ANNOUNCED) record.set_announced_driver(driver_);
+    record.set_restarts_once_started(stage == Record::ANNOUNCED && restart_asked_);
     if (first_start_) record.set_first_start_ns(first_start_->time_since_epoch().count());
     if (handle_) {
         record.set_driver(handle_->driver);

@@ -80,8 +80,10 @@ void hand_over(Task& task, Instant now) {
     task.is_leaving = false;
     Process& process = task.process;
     if (!task.has_process() && task.phase != Phase::lost) {
+        const bool must_restart = process.stop_cause == StopCause::restart;
         process = {};
         process.predates_agent = task.phase == Phase::starting;
+        if (must_restart) begin_restart(task, now);
         return;
     }
     task.phase = Phase::recovering;
@@ -152,8 +154,7 @@ void agent_restarted(Allocation& allocation, Instant now) {
         return is_main(*task.block) && task.has_process();
     };
     const bool goes_on_resetting =
-        allocation.any_task(must_prepare) && allocation.any_task(is_running_main) &&
-        std::ranges::count(allocation.tasks, Phase::starting, &Task::phase) == 0;
+        allocation.any_task(must_prepare) && allocation.any_task(is_running_main);
     allocation.stage = goes_on_resetting ? Stage::resetting : Stage::prestart;
     for (Task& task : allocation.tasks) hand_over(task, now);
     allocation.doubted_until = now + std::chrono::seconds{30};
