@@ -1,9 +1,11 @@
 #include "engine/client/allocation/allocation_requests.hpp"
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <utility>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/client/task/task_events.hpp"
 #include "engine/schema/status_values.hpp"
 
@@ -59,6 +61,14 @@ Result<void> restart_tasks(AllocationRunner& runner, const RestartAsked& request
 Result<void> override_schedule(AllocationRunner& runner, const HoursAsked& request, Turn& turn) {
     const auto named = find_running(runner, request.task);
     if (!named) return tl::unexpected{named.error()};
+    const auto has_work = [](const TaskFacts& task) { return is_live(task) && !is_poststop(task); };
+    if (request.wish == HoursAsked::Wish::pause &&
+        std::ranges::none_of(runner.tasks().facts(), has_work)) {
+        SOMETIMES("client.pause_of_poststop_refused");
+        return fail(Errc::conflict, "allocation " + runner.assignment().id().text() +
+                                        " has only poststop tasks left, which cannot be paused; "
+                                        "`alloc stop -force` ends them");
+    }
     bool any = false;
     for (auto& [name, task] : runner.tasks()) {
         if (*named != nullptr && *named != &task) continue;
