@@ -299,7 +299,7 @@ void SystemRun::finish(NodeReconciliation& result) {
         blocked_.erase(node);  // another group may wait for room there
         block(node, needs);
     }
-    if (held_back_) look_again_after_stagger();
+    if (held_back_for_) look_again_after_stagger();
     auto& plan = *output_.mutable_plan();
     writer_.finish(plan, view_, job_);
     if (rollout_) {

@@ -81,7 +81,7 @@ private:
                                                             const GroupShape& shape) const;
     void update_in_place(schema::Allocation copy);
     [[nodiscard]] bool may_replace(const std::string& group);
-    void hold_back(const std::string& group);
+    void hold_back(const std::string& group, Duration elapsed = {});
     void count_recent_replacements();
     // False: the node has no room, and keeps what it has.
     bool place(const NodePlacement& placement, const Source& source);
@@ -133,13 +133,13 @@ private:
     state::DisruptionBudget disruptions_;
     ReplacementVersions versions_;
     std::map<std::string, NodeExplanation> explanations_;
-    std::map<std::string, std::int64_t> replaced_;  // by group, within its stagger
+    // By group, the ages of the replacements within its stagger.
+    std::map<std::string, std::vector<Duration>> replaced_;
     std::set<Uuid> replacing_;                      // stopped for a new version on its own node
     std::set<Uuid> blocked_;
     std::map<std::tuple<std::string, std::string, std::string>, std::int64_t> properties_;
     std::size_t seen_events_ = 0;  // of the fleet's, counted in properties_
-    Duration stagger_{};
-    bool held_back_ = false;
+    std::optional<Duration> held_back_for_;
 };
 
 }  // namespace drover::scheduler

@@ -150,7 +150,7 @@ void SystemRun::replace(const state::AllocationPtr& row, schema::DesiredUpdates&
     if (canary) {
         desired.set_canary(desired.canary() + 1);
     } else {
-        ++replaced_[group];
+        replaced_[group].emplace_back();
         if (rollout_) rollout_->replaced(group);
     }
 }
@@ -163,12 +163,13 @@ void SystemRun::count_recent_replacements() {
         if (shape == shapes_.end() || row->body.job_version() != job_->version()) continue;
         const Duration stagger{shape->second.group->update().stagger()};
         // A clock that was ahead has dated some allocations in the future.
-        if (std::chrono::abs(inputs_.wall - WallTime{row->body.create_time()}) >= stagger) continue;
+        const Duration age = inputs_.wall - WallTime{row->body.create_time()};
+        if (std::chrono::abs(age) >= stagger) continue;
         if (row->body.previous_allocation().empty()) continue;
         const auto previous = view_.allocation(state::to_uuid(row->body.previous_allocation()));
         const bool replaced_older =
             previous != nullptr && previous->body.job_version() != job_->version();
-        if (replaced_older) ++replaced_[shape->first];
+        if (replaced_older) replaced_[shape->first].push_back(std::max(age, Duration{}));
     }
 }
 
@@ -177,14 +178,15 @@ bool SystemRun::may_replace(const std::string& name) {
     const auto& group = *shapes_.at(name).group;
     if (!has_update(group)) return true;
     if (rollout_ && rollout_->paces(name)) return rollout_->may_replace(name);
-    if (replaced_[name] < group.update().max_parallel()) return true;
-    hold_back(name);
+    const std::vector<Duration>& ages = replaced_[name];
+    if (std::ssize(ages) < group.update().max_parallel()) return true;
+    hold_back(name, std::ranges::min(ages));
     return false;
 }
 
-void SystemRun::hold_back(const std::string& group) {
-    stagger_ = std::max(stagger_, Duration{shapes_.at(group).group->update().stagger()});
-    held_back_ = true;
+void SystemRun::hold_back(const std::string& group, Duration elapsed) {
+    const Duration rest = Duration{shapes_.at(group).group->update().stagger()} - elapsed;
+    held_back_for_ = std::max(held_back_for_.value_or(Duration{}), rest);
 }
 
 // None where its node would not take it as it is now.
@@ -241,7 +243,7 @@ void SystemRun::look_again_after_stagger() {
     next.set_previous_eval(evaluation_.id());
     next.set_status("pending");
     next.set_status_description("waits for the stagger of the rolling update");
-    next.set_wait_until((inputs_.wall + stagger_).value());
+    next.set_wait_until((inputs_.wall + *held_back_for_).value());
     next.set_create_time(inputs_.wall.value());
     next.set_modify_time(inputs_.wall.value());
     output_.mutable_evaluation()->set_next_eval(next.id());
