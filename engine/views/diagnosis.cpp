@@ -55,6 +55,12 @@ Cause scheduler_cause(const state::StateView& view, const schema::Job& job, Wall
     return make_cause(Cause::UPDATING, Cause::SCHEDULER, "waits for the scheduler");
 }
 
+// The unknown allocations of a group that have had a replacement.
+struct ReplacedUnknown {
+    std::int64_t all{};
+    std::int64_t current{};  // those of the job's version
+};
+
 class JobExaminer {
 public:
     JobExaminer(const state::StateView& view, const state::JobPtr& job, Amounts amounts,
@@ -89,6 +95,8 @@ public:
             examine_evaluations();
             add_budget_causes(result_.causes, view_, job_, rows);
             examine_deployment();
+        } else if (stopping_ != 0) {
+            examine_evaluations();  // it is the scheduler that orders the stops
         }
         add_totals();
         if (!is_finite_) add_downtime(rows);
@@ -132,8 +140,11 @@ private:
                 group.set_unknown(group.unknown() + 1);
         }
         if (!is_current) group.set_outdated(group.outdated() + 1);
-        if (row.client_status == ClientStatus::unknown && !row.body.next_allocation().empty())
-            ++replaced_unknown_[found->first];
+        if (row.client_status == ClientStatus::unknown && !row.body.next_allocation().empty()) {
+            ReplacedUnknown& replaced = replaced_unknown_[found->first];
+            ++replaced.all;
+            if (is_current) ++replaced.current;
+        }
         if (row.body.job_restart() != 0 || row.body.restart_wish() != 0) ++restarting_;
         if (auto cause = allocation_cause(view_, row))
             return result_.causes.add(std::move(*cause), {row.node_id});
@@ -229,10 +240,14 @@ private:
         return follow_up && follow_up->wait_until() != 0;
     }
 
+    [[nodiscard]] ReplacedUnknown replaced_unknown(const schema::GroupStatus& group) const {
+        const auto found = replaced_unknown_.find(group.name());
+        return found == replaced_unknown_.end() ? ReplacedUnknown{} : found->second;
+    }
+
     // An unknown allocation and its replacement are one instance.
     [[nodiscard]] std::int64_t placed_once(const schema::GroupStatus& group) const {
-        const auto replaced = replaced_unknown_.find(group.name());
-        return placed(group) - (replaced == replaced_unknown_.end() ? 0 : replaced->second);
+        return placed(group) - replaced_unknown(group).all;
     }
 
     void examine_deployment() {
@@ -293,6 +308,8 @@ private:
             }
         }
         if (is_queued) result_.causes.add(scheduler_cause(view_, *job_, queued_at));
+        if (job_->stop()) return;
+        awaits_new_version_ = is_queued && blocked_index_ < job_->job_modify_index();
         // A system job that matches no node has no blocked evaluation.
         const bool is_nowhere =
             type_of(*job_) == schema::JobType::system && !is_queued && has_nothing();
@@ -323,7 +340,9 @@ private:
                                cause.text());
             cause.set_group(group.name());
             cause.set_allocations(count);
-            *cause.mutable_wait() = placement_wait(group, shortage, count, cause.text());
+            // The new version may fit, and its deployment would refuse the command for the old one.
+            if (!awaits_new_version_)
+                *cause.mutable_wait() = placement_wait(group, shortage, count, cause.text());
             if (metrics != nullptr) (*cause.mutable_metrics() = *metrics).clear_placement_scores();
             result_.causes.add(std::move(cause));
         };
@@ -347,7 +366,9 @@ private:
         if (explained != 0) return;
         for (const schema::TaskGroup& group : job_->task_groups()) {
             const schema::GroupStatus& status = result_.groups.at(group.name());
-            const std::int64_t missing = group.count() - placed(status) + status.outdated();
+            const std::int64_t up_to_date =
+                placed(status) - status.outdated() - replaced_unknown(status).current;
+            const std::int64_t missing = group.count() - up_to_date;
             if (missing > 0) explain(group, old_metrics[group.name()], missing);
         }
     }
@@ -394,7 +415,7 @@ private:
     void examine_fence(std::string_view name, const state::AllocationRow& lost) {
         const auto group = result_.groups.find(name);
         if (group == result_.groups.end() || next_evaluation_ == 0) return;
-        const std::int64_t missing = group->second.desired() - placed(group->second);
+        const std::int64_t missing = group->second.desired() - placed_once(group->second);
         if (missing <= 0) return;
         const auto follow_up = view_.evaluation(state::to_uuid(lost.body.followup_eval_id()));
         Cause cause = make_cause(Cause::WAITING, Cause::NODE_DOWN, state::wait_reason(view_, lost));
@@ -418,7 +439,7 @@ private:
             result_.serving += group.serving();
             result_.desired += group.desired();
             result_.outdated += group.outdated();
-            missing += std::max<std::int64_t>(group.desired() - placed(group), 0);
+            missing += std::max<std::int64_t>(group.desired() - placed_once(group), 0);
         }
         for (const auto& [name, row] : unfenced_) examine_fence(name, *row);
         if (missing == 0 || !result_.causes.empty()) return;
@@ -454,11 +475,12 @@ private:
     std::map<std::string_view, scheduler::GroupShape> shapes_;  // by group
     // By group, a lost allocation that delays its replacement.
     std::map<std::string_view, const state::AllocationRow*> unfenced_;
-    std::map<std::string_view, std::int64_t> replaced_unknown_;  // by group
+    std::map<std::string_view, ReplacedUnknown> replaced_unknown_;  // by group
     std::int64_t starting_{}, stopping_{}, restarting_{};
     std::int64_t next_evaluation_{};  // when the first delayed evaluation is due
     WallTime blocked_at_{};
     std::uint64_t blocked_index_{};
+    bool awaits_new_version_{};  // the scheduler has not seen the job since it was changed
 };
 
 Diagnosis diagnose_children(const state::StateView& view, const schema::Job& job, Amounts amounts,
