@@ -32,6 +32,18 @@ bool is_outside_limits(const schema::TaskGroup& group, std::int64_t count) {
     return group.has_scaling() && (count < group.scaling().min() || count > group.scaling().max());
 }
 
+// "A group that writes to a `single-node-writer` volume needs `per_alloc` for a count above 1."
+bool has_single_writer(const schema::TaskGroup& group) {
+    return std::ranges::any_of(group.volumes(), [](const schema::VolumeRequest& one) {
+        return one.type() == "csi" && one.access_mode() == "single-node-writer" &&
+               !one.read_only() && !one.per_alloc();
+    });
+}
+
+bool is_invalid_count(const schema::Job& job, std::int64_t count) {
+    return count < 0 || (job.type().starts_with("sys") && count > 1);
+}
+
 // The simulated clients write a wildcard only at the end of a pattern.
 bool forbids_pool(const schema::NamespaceNodePools& rules, const std::string& pool) {
     const auto matches = [&](const std::string& pattern) {
@@ -71,6 +83,9 @@ std::string inadmissible_job(const Proposal& write, const schema::Job& job) {
     for (const schema::TaskGroup& group : job.task_groups()) {
         if (group.has_count() && is_outside_limits(group, group.count()))
             return "a count is outside the scaling limits";
+        if (is_invalid_count(job, group.count())) return "a count is not valid";
+        if (group.count() > 1 && has_single_writer(group))
+            return "the volume is for a single writer";
         for (const schema::Task& task : group.tasks()) {
             if (std::ranges::count(home->capabilities().disabled_task_drivers(), task.driver()) !=
                     0 ||
@@ -109,14 +124,6 @@ bool is_deploying(const Store& store, const schema::Job& job) {
     return latest != nullptr && !has_word("successful failed cancelled", latest->status());
 }
 
-// "A group that writes to a `single-node-writer` volume needs `per_alloc` for a count above 1."
-bool has_single_writer(const schema::TaskGroup& group) {
-    return std::ranges::any_of(group.volumes(), [](const schema::VolumeRequest& one) {
-        return one.type() == "csi" && one.access_mode() == "single-node-writer" &&
-               !one.read_only() && !one.per_alloc();
-    });
-}
-
 Refusals of_scaling(const Proposal& write) {
     const auto& body = write.request.scale_job();
     if (write.job == nullptr || find_group(*write.job, body.group()).name().empty())
@@ -124,8 +131,7 @@ Refusals of_scaling(const Proposal& write) {
     if (body.only_note()) return {};
     if (body.enforce_index() && body.job_modify_index() != write.job->job_modify_index())
         return {wrong_index};
-    if (body.count() < 0 || (write.job->type().starts_with("sys") && body.count() > 1))
-        return {"the count is not valid"};
+    if (is_invalid_count(*write.job, body.count())) return {"the count is not valid"};
     if (!body.policy_override() && exceeds_limits(body, *write.job))
         return {"the count is outside the scaling limits"};
     if (is_deploying(write.store, *write.job))
