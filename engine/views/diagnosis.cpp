@@ -1,6 +1,7 @@
 #include "engine/views/diagnosis.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "engine/scheduler/feasible/group_shape.hpp"
 #include "engine/schema/evaluation.pb.h"
@@ -215,6 +216,7 @@ private:
             if (found != newest.end() && !row->server_terminal())
                 found->second = std::max(found->second, state::placement_order(*row));
         }
+        const std::set<Uuid> full_nodes = blocked_nodes();
         for (const auto* const row : failures_) {
             schema::GroupStatus& group = result_.groups.at(row->body.task_group());
             const std::int64_t present =
@@ -227,8 +229,21 @@ private:
             Cause cause = allocation_cause(view_, *row).value_or(Cause{});
             // Only the fence helps then, and its wait counts this instance too.
             if (awaits_fence(group.name())) cause.clear_wait();
+            // Its replacement has been tried, and waits for room.
+            if (full_nodes.contains(row->node_id) && queued(group) != 0) cause.clear_wait();
             result_.causes.add(std::move(cause), {row->node_id});
         }
+    }
+
+    // A system job has one blocked evaluation for each node that lacks room.
+    [[nodiscard]] std::set<Uuid> blocked_nodes() const {
+        std::set<Uuid> nodes;
+        if (!is_on_all_nodes_) return nodes;
+        for (const auto& one : view_.waiting_evaluations_of(key_)) {
+            if (status_of(*one) == schema::EvaluationStatus::blocked)
+                nodes.insert(state::to_uuid(one->node_id()));
+        }
+        return nodes;
     }
 
     // A group places nothing until the node of a lost allocation has had the time to stop it.
@@ -267,13 +282,17 @@ private:
         result_.causes.add(std::move(*cause));
     }
 
-    // The allocations of a system job that wait for room on a node that has none of the group.
-    [[nodiscard]] std::int64_t unplaced(const schema::GroupStatus& group) const {
+    [[nodiscard]] std::int64_t queued(const schema::GroupStatus& group) const {
         const state::JobSummaryPtr summary = view_.job_summary(key_);
         const auto* const counts =
             summary ? state::row_of_group(summary->summary(), group.name()) : nullptr;
-        if (counts == nullptr || blocked_at_ == WallTime{}) return 0;
-        return std::max<std::int64_t>(counts->queued() - group.outdated(), 0);
+        return counts != nullptr ? counts->queued() : 0;
+    }
+
+    // The allocations of a system job that wait for room on a node that has none of the group.
+    [[nodiscard]] std::int64_t unplaced(const schema::GroupStatus& group) const {
+        if (blocked_at_ == WallTime{}) return 0;
+        return std::max<std::int64_t>(queued(group) - group.outdated(), 0);
     }
 
     [[nodiscard]] bool has_nothing() const {
