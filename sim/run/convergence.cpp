@@ -234,22 +234,21 @@ std::string leftover_record(const NodeProcess& node) {
     namespace records = client::records;
     if (!node.agent_runs() || !node.release().empty()) return {};
     std::set<std::string> used_jobs;
-    bool has_damaged_record = false;
+    std::set<Uuid> damaged;
     const NodeDisk::Records& stored = node.disk.records();
     for (const auto& [key, value] : stored) {
         const std::optional<Uuid> id = records::allocation_of(key);
         if (!id) continue;
         if (!node.progress(*id)) return node.name() + " keeps a record of allocation " + id->text();
-        has_damaged_record = has_damaged_record || node.disk.has_damaged(*id);
+        if (node.disk.has_damaged(*id)) damaged.insert(*id);
         if (key == records::job_name_key(*id)) used_jobs.insert(records::job_key(*value));
     }
-    // A damaged record may no longer name its job, so that job's record cannot be told from a leak.
-    if (has_damaged_record) return {};
-    for (const auto& [key, value] : stored) {
-        if (key.starts_with(records::job_key("")) && !used_jobs.contains(key))
-            return node.name() + " keeps the record of a job that none of its allocations has";
-    }
-    return {};
+    const auto unused = std::ranges::count_if(stored, [&](const auto& record) {
+        return record.first.starts_with(records::job_key("")) && !used_jobs.contains(record.first);
+    });
+    // Each damaged allocation has one job, whose name it may have lost.
+    if (unused <= std::ssize(damaged)) return {};
+    return node.name() + " keeps the record of a job that none of its allocations has";
 }
 
 }  // namespace

@@ -51,6 +51,8 @@ constexpr Excuse excuse_table[]{
     {"collection", "report-undone", 5min,
      "A restore has undone the report of an end, and the node keeps the files until it repeats "
      "it."},
+    {"volumes", "plugin-recovered", 3min,
+     "A CSI plugin or its node has come back too late for the last retry of a mount."},
     {"data", "replacement-undone", 5min,
      "A restore has brought back a wait for data that the node had seen end."},
 

@@ -146,11 +146,12 @@ constexpr bool is_restored =
 // apart, because an allocation's group may exist in only one of them.
 JobPtr with_own_key(std::shared_ptr<schema::Job> job, std::set<AllocationJobKey>& keys,
                     std::uint32_t level) {
-    while (level >= index_order_level &&
-           !keys.insert({key_of(*job), job->create_index(), job->version()}).second) {
-        SOMETIMES("state.purged_jobs_share_index");
-        job->set_version(job->version() + 1);
-    }
+    AllocationJobKey key{key_of(*job), job->create_index(), job->version()};
+    if (level < index_order_level || keys.insert(key).second) return job;
+    SOMETIMES("state.purged_jobs_share_index");
+    key.version = std::prev(keys.lower_bound({key.job, key.create_index + 1, 0}))->version + 1;
+    keys.insert(key);
+    job->set_version(key.version);
     return job;
 }
 

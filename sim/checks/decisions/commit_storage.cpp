@@ -131,10 +131,8 @@ bool can_be_mounted(const state::StateView& view, const schema::CsiAttachment& o
            one.node_error().empty() && one.controller_error().empty();
 }
 
-// "An allocation fails after 10 minutes of waiting for plugins alone." A plugin that has recovered
-// within the last retries may come too late.
+// "An allocation fails after 10 minutes of waiting for plugins alone."
 void check_mount_timeout(const Commit& commit, const state::AllocationRow& row) {
-    if (commit.world.now() - commit.storage_changed_at < std::chrono::minutes{3}) return;
     bool has_cause = false;
     const schema::AllocatedResources resources = row.body.unpack().allocated_resources();
     for (const schema::VolumeBinding& binding : resources.shared().volumes()) {
@@ -144,6 +142,7 @@ void check_mount_timeout(const Commit& commit, const state::AllocationRow& row) 
         has_cause = has_cause || !attachment ||
                     !can_be_mounted(commit.before, *attachment, binding.csi().plugin_id());
     }
+    has_cause = has_cause || commit.world.excuses("plugin-recovered", commit.storage_changed_at);
     commit.require("volumes", has_cause, row.body.name(),
                    "gives up on its CSI volumes, although their plugins work");
 }
