@@ -62,8 +62,14 @@ std::string noun_of_table(state::Table table) {
     return noun;
 }
 
-bool has_gone_back(const schema::ReplicationSource& source,
-                   const schema::ReplicationUpdate& update) {
+bool has_gone_back(const schema::Region& replica, const schema::ReplicationUpdate& update) {
+    // After a move the replica has no position to compare. The authority has then gone back if it
+    // was restored after it had taken that role.
+    if (!replica.has_source())
+        return replica.authority().epoch() != 0 && !replica.accepts_any_state() &&
+               update.restore_index() != 0 &&
+               update.restore_index() >= update.region().modify_index();
+    const schema::ReplicationSource& source = replica.source();
     const bool are_both_known = source.restore_index() != 0 && update.restore_index() != 0;
     return update.position() < source.position() || update.restore_index() > source.position() ||
            (are_both_known && update.restore_index() != source.restore_index());
@@ -147,7 +153,7 @@ ReplicationPlan plan_replication(const state::StateView& view,
 
 std::string reason_to_hold(const schema::Region& replica, const schema::ReplicationUpdate& update,
                            const ReplicationPlan& plan) {
-    const bool goes_back = replica.has_source() && has_gone_back(replica.source(), update);
+    const bool goes_back = has_gone_back(replica, update);
     const bool joins =
         !replica.has_source() && replica.authority().epoch() == 0 && !replica.accepts_any_state();
     if (!goes_back && !joins) return {};

@@ -110,7 +110,8 @@ void Replicator::write_next_batch() {
     session.batches.pop_front();
     schema::Region region = session.region;
     // What an unfinished first round has written is not the region's own.
-    region.set_accepts_any_state(!region.has_source() && !session.batches.empty());
+    const bool accepts = region.accepts_any_state() || region.authority().epoch() == 0;
+    region.set_accepts_any_state(accepts && !region.has_source() && !session.batches.empty());
     if (session.batches.empty()) {
         const schema::ReplicationUpdate& update = session.update->replication();
         region.mutable_source()->set_cluster_id(update.region().cluster_id());

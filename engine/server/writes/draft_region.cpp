@@ -39,7 +39,11 @@ Result<Draft> draft_set_authority(const DraftContext& context) {
     schema::Region& region = *entry->mutable_change_region()->mutable_region() = *stored;
     *region.mutable_authority() = request.authority();
     region.clear_source();
-    region.set_accepts_any_state(true);
+    // A region that has had the federation's objects must still notice a restore of the new
+    // authority.
+    const bool is_joining = !stored->has_source() && present.region() != stored->name() &&
+                            (present.epoch() == 0 || stored->accepts_any_state());
+    region.set_accepts_any_state(is_same || is_joining);
     return Draft{sealed(std::move(entry))};
 }
 
