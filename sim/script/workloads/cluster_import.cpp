@@ -42,8 +42,10 @@ void adopt_allocation(migration::Adoption& adoption, const Uuid& id, const Store
     row.clear_task_states();
     for (const auto& [name, task] : stored.tasks) *row.add_task_states() = task.state();
     row.mutable_deployment_status()->clear_healthy();
+    schema::AllocDeploymentStatus verdict = stored.record.deployment_status();
+    verdict.clear_canary();  // an earlier takeover may have stored it before the promotion
     if (stored.record.deployment_id() == row.deployment_id())
-        row.mutable_deployment_status()->MergeFrom(stored.record.deployment_status());
+        row.mutable_deployment_status()->MergeFrom(verdict);
     adoption.add(std::move(row), job, [&](const schema::TaskState& state) {
         const schema::ClientTaskRecord& task = stored.tasks.at(state.task());
         const bool is_delayed = client::events::restart_time(state).has_value();
