@@ -55,4 +55,4 @@ budget: {sim: 1h}
 check:
   sometimes:
     - "job.version(web) == 4"
-    - "mark(probe.control.health_outside_deployment)"
+    - "mark(probe.state.health_outside_deployment)"

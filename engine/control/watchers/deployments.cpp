@@ -262,9 +262,8 @@ bool has_news(const state::StateView& view, const state::JobKey& job, const Rows
     std::uint64_t newest = budget_allowed_at;
     for (const state::AllocationPtr& row : rows) {
         if (!is_healthy(*row)) continue;
-        // The verdict has no index in a group that awaited its clients when the deployment began.
+        // Below level 6, the verdict has no index in a group that the deployment does not count.
         const std::uint64_t judged_at = row->body.deployment_status().modify_index();
-        if (judged_at == 0) SOMETIMES("control.health_outside_deployment");
         newest = std::max(newest, judged_at != 0 ? judged_at : row->body.modify_index());
     }
     return newest != 0 && !was_looked_at(view, job, newest);

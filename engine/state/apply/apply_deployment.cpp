@@ -1,5 +1,6 @@
 // Deployments: counters moved by their allocations, health told from outside, promotion, status.
 #include "engine/base/saturating.hpp"
+#include "engine/base/sometimes.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/job.pb.h"
@@ -209,7 +210,11 @@ bool count_in_deployment(Context& context, const AllocationRow& now, const Alloc
     if (!placed && move.healthy == 0 && move.unhealthy == 0) return false;
     schema::Deployment& row = *context.edit_deployment(id);
     schema::DeploymentState* state = group_of(row, now.body.task_group());
-    if (state == nullptr) return false;
+    if (state == nullptr) {
+        // Without an index for the verdict, the leader would take each later report for news.
+        if (!placed) SOMETIMES("state.health_outside_deployment");
+        return !placed && context.tables().feature_level >= serving_level;
+    }
     row.set_modify_index(context.index());
     row.set_modify_time(now.body.modify_time());
     state->set_placed_allocs(state->placed_allocs() + (placed ? 1 : 0));
