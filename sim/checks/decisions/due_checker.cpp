@@ -104,7 +104,9 @@ std::optional<model::Obligation> dead_server_obligation(const World& world,
     for (const ServerProcess& server : world.servers) {
         if (!server.runs() && leader.conf().votes(server.raft_id()))
             return model::Obligation{
-                "remove the dead server " + std::to_string(server.number() + 1),
+                // The minute begins again if the server has run in between, however briefly.
+                "remove the dead server " + std::to_string(server.number() + 1) +
+                    " in incarnation " + std::to_string(server.incarnation()),
                 {},
                 {},
                 std::chrono::seconds{80}};
