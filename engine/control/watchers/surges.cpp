@@ -34,6 +34,10 @@ void SurgeWatcher::touch(const state::JobKey& key, const state::StateView& view,
     if (!next_round_) next_round_ = now + surge_batch_delay;
 }
 
+// The next round then evaluates the job, even if it finds the same facts. In between, another
+// evaluation may have ended the surge or its wait for room.
+void SurgeWatcher::forget_facts(const state::JobKey& key) { evaluated_[key].try_emplace(Uuid{}); }
+
 void SurgeWatcher::take_over(const state::StateView& view, Instant now) {
     for (const state::NodePtr& node : view.nodes()) {
         if (node->has_drain_strategy()) draining_.insert(state::to_uuid(node->id()));
@@ -42,7 +46,7 @@ void SurgeWatcher::take_over(const state::StateView& view, Instant now) {
         if (!schema::has_surge(*job)) continue;
         const state::JobKey key = state::key_of(*job);
         // The job may still be blocked for a surge that is no longer wanted.
-        if (!view.waiting_evaluations_of(key).empty()) evaluated_[key].try_emplace(Uuid{});
+        if (!view.waiting_evaluations_of(key).empty()) forget_facts(key);
         touch(key, view, now);
     }
 }
@@ -54,8 +58,10 @@ void SurgeWatcher::changed(const state::Changes& changes, const state::StateView
         const bool drains = node->has_drain_strategy() && after.node(id);
         if (drains ? !draining_.insert(id).second : draining_.erase(id) == 0) continue;
         for (const state::AllocationPtr& row : after.allocations_on(id)) {
-            if (!drains && !row->terminal() && evaluated_.contains(state::job_of(*row)))
+            if (!drains && !row->terminal() && evaluated_.contains(state::job_of(*row))) {
                 SOMETIMES("control.drain_ends_under_surge");
+                forget_facts(state::job_of(*row));
+            }
             touch(state::job_of(*row), after, now);
         }
     }
@@ -64,8 +70,11 @@ void SurgeWatcher::changed(const state::Changes& changes, const state::StateView
             (!evaluated_.empty() && evaluated_.contains(state::job_of(*row))))
             touch(state::job_of(*row), after, now);
     }
-    for (const auto& move : changes.of<state::Moves>())
-        touch({move->namespace_(), move->job_id()}, after, now);
+    for (const auto& move : changes.of<state::Moves>()) {
+        const state::JobKey key{move->namespace_(), move->job_id()};
+        if (move->status() != "moving" && evaluated_.contains(key)) forget_facts(key);
+        touch(key, after, now);
+    }
 }
 
 EntryPtr SurgeWatcher::work(const state::StateView& applied, Instant now, const Mint& mint) {

@@ -28,6 +28,7 @@ private:
     using Facts = std::map<Uuid, std::vector<bool>>;
 
     [[nodiscard]] static Facts facts_of(const state::StateView& view, const state::JobPtr& job);
+    void forget_facts(const state::JobKey& key);
     void touch(const state::JobKey& key, const state::StateView& view, Instant now);
 
     std::map<state::JobKey, Facts> evaluated_;  // only jobs that have any
