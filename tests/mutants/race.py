@@ -30,29 +30,39 @@ def fails_without_mutant(command: list[str | Path]) -> bool:
 
 
 def by_hunt(copy: Path, number: int, seed: int, limit: int) -> Find:
+    """After a failure that the mutant has not caused, the hunt goes on with its corpus and the rest of its time."""
+    used = 0.0
     with tempfile.TemporaryDirectory() as folder:
-        result = Result([copy / "build/dev/bin/sim", "hunt", copy / SWARM, "--cpu", f"{limit}s", "--seed", str(seed), "--threads", "1",
-                         "--failures", "1", "--shrink", "0", "--json", "--corpus", folder, "-o", copy / "build/failures"], number, 2 * limit + 60)
-        failures = json.loads(result.told)["failures"]
-        if failures and fails_without_mutant([copy / "build/dev/bin/sim", "run", failures[0]["file"]]):
-            return Find("", result.seconds)
-    return Find(failures[0]["check"] or failures[0]["verdict"] if failures else "", result.seconds)
+        while (left := int(limit - used)) > 0:
+            result = Result([copy / "build/dev/bin/sim", "hunt", copy / SWARM, "--cpu", f"{left}s", "--seed", str(seed), "--threads", "1",
+                             "--failures", "1", "--shrink", "0", "--json", "--corpus", folder, "-o", copy / "build/failures"], number, 2 * left + 60)
+            used += result.seconds
+            failures = json.loads(result.told)["failures"]
+            if not failures:
+                break
+            if not fails_without_mutant([copy / "build/dev/bin/sim", "run", failures[0]["file"]]):
+                return Find(failures[0]["check"] or failures[0]["verdict"], used)
+            seed += 1000
+    return Find("", used)
 
 
 def by_seeds(copy: Path, number: int, seed: int, limit: int) -> Find:
     """A run that hangs looks like a sweep that has used up its time."""
-    first = seed * 100_000
-    result = Result([copy / "build/dev/bin/sim", "run", copy / SWARM, "--seeds", f"{first}..{first + 20_000}", "--threads", "1", "--json"],
-                    number, limit)
-    if result.code in (0, -signal.SIGXCPU):
-        return Find("", result.seconds)
-    try:
-        failure = json.loads(result.told)["scenarios"][0]["failures"][0]
-    except ValueError:
-        return Find("crash", result.seconds)
-    if fails_without_mutant([copy / "build/dev/bin/sim", "run", copy / SWARM, "--seed", str(failure["seed"])]):
-        return Find("", result.seconds)
-    return Find(failure["check"] or "crash", result.seconds)
+    first, used = seed * 100_000, 0.0
+    while (left := int(limit - used)) > 0:
+        result = Result([copy / "build/dev/bin/sim", "run", copy / SWARM, "--seeds", f"{first}..{first + 20_000}", "--threads", "1", "--json"],
+                        number, left)
+        used += result.seconds
+        if result.code in (0, -signal.SIGXCPU):
+            break
+        try:
+            failure = json.loads(result.told)["scenarios"][0]["failures"][0]
+        except ValueError:
+            return Find("crash", used)
+        if not fails_without_mutant([copy / "build/dev/bin/sim", "run", copy / SWARM, "--seed", str(failure["seed"])]):
+            return Find(failure["check"] or "crash", used)
+        first = int(failure["seed"]) + 1
+    return Find("", used)
 
 
 def summary(finds: list[tuple[Find, Find]], limit: int) -> str:
