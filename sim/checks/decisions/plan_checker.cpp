@@ -175,7 +175,9 @@ void PlanChecker::check_turn(World& world, const ServerProcess& server,
         bool is_new = false, is_untouched = true;
         for (const state::EvaluationPtr& one :
              server.view().waiting_evaluations_of(state::key_of(*job))) {
-            is_new = is_new || one->create_index() == job->job_modify_index();
+            // A restore to a short log may give a delayed evaluation its job's index.
+            is_new = is_new ||
+                     (one->create_index() == job->job_modify_index() && one->wait_until() == 0);
             is_untouched = is_untouched && one->status() == "pending" &&
                            one->create_index() >= job->job_modify_index() &&
                            !begun_.contains(one->id());

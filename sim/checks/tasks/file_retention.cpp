@@ -23,9 +23,9 @@ bool tells_end(const schema::Allocation& row) {
 
 // Its replacement has no directory yet, or is still to be placed.
 bool are_data_awaited(const World& world, const Uuid& id) {
-    const ServerProcess* const leader = world.leader();
-    if (leader == nullptr) return false;
-    const state::StateView& view = leader->view();
+    if (world.leader() == nullptr) return false;
+    // The node may have its list from a follower that has applied more than the leader.
+    const state::StateView& view = world.most_advanced()->view();
     const auto row = view.allocation(id);
     // Finished work needs no replacement, although a later version may give it one.
     if (!row || (row->client_status == state::ClientStatus::complete && !row->server_terminal() &&

@@ -51,10 +51,16 @@ void end_attempt(Task& task, Instant now) {
     task.start = {now, now};
 }
 
+void allow_any_outcome(Task& task) {
+    task.budget.reset();
+    task.awaits_interval = false;
+    task.outcome = Outcome::any;
+    task.start.latest = never;
+}
+
 void apply_restart_block(const Allocation& allocation, Task& task, Instant now) {
     if (!task.budget) {
-        task.outcome = Outcome::any;
-        task.start.latest = never;
+        allow_any_outcome(task);
         return limit_poststop_restart(allocation, task, now);
     }
     const std::optional<Window> start = task.budget->spend(allocation.restart_policy(task), now);
@@ -211,8 +217,9 @@ void task_exited(const Allocation& allocation, Task& task, bool has_succeeded, I
         task.outcome = Outcome::success;
     } else if (task.is_paused) {
         return;
+    } else if (cause == StopCause::ambiguous) {
+        allow_any_outcome(task);  // a restart on request uses no attempt, also of a poststop task
     } else if (cause != StopCause::restart) {
-        if (cause == StopCause::ambiguous) task.budget.reset();
         apply_restart_block(allocation, task, now);
         if (has_succeeded && cause == StopCause::none &&
             runs_to_completion(*allocation.job, *task.block))
