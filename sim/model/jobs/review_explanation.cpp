@@ -1,6 +1,7 @@
 // Judges what `job plan`, `eval status` and `alloc status` would tell about a plan. See
 // plan_review.hpp.
 #include <algorithm>
+#include <array>
 #include <cmath>
 
 #include "sim/model/jobs/failures.hpp"
@@ -18,11 +19,24 @@ std::int64_t sum_of(const google::protobuf::RepeatedPtrField<schema::IntPair>& c
     return sum;
 }
 
+// Such a reason is the constraint as the job has it: attribute, operator and value.
+bool lacks_operator(const schema::IntPair& reason) {
+    constexpr std::array operators{"=",      "!=",      "<",      "<=",           ">",  ">=", "==",
+                                   "regexp", "version", "semver", "set_contains", "is", "not"};
+    const auto gap = reason.key().find("} ");
+    if (!reason.key().starts_with("${")) return false;
+    return gap == std::string::npos || std::ranges::none_of(operators, [&](const char* one) {
+               return std::string_view{reason.key()}.substr(gap + 2).starts_with(one);
+           });
+}
+
 std::string wrong_metrics(const PlanCase& plan, const schema::Job& job,
                           const schema::AllocMetric& metrics) {
     if (sum_of(metrics.constraint_filtered()) != metrics.nodes_filtered() ||
         sum_of(metrics.dimension_exhausted()) != metrics.nodes_exhausted())
         return "does not give each refused node one reason";
+    if (std::ranges::any_of(metrics.constraint_filtered(), lacks_operator))
+        return "names a constraint without its operator";
     const bool has_classes = std::ranges::none_of(
         plan.fleet.hosts, [](const Host& one) { return one.node->node_class().empty(); });
     if (has_classes && (sum_of(metrics.class_filtered()) != metrics.nodes_filtered() ||

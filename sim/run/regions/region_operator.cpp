@@ -34,6 +34,16 @@ void fill_auth_method(schema::AclAuthMethod& method, const std::string& name) {
     method.mutable_config()->set_jwks_url("https://login.example/keys");
 }
 
+// The scenario's jobs are valid, so a plan can fail only for the lack of a region or of a right.
+void check_refusal(World& world, const RegionStep& step, const schema::Failure& failure) {
+    world.judge("region-step");
+    if (failure.message().empty())
+        return world.fail("region-step", step.text + " fails without a message");
+    if (step.verb == RegionVerb::plan_job && !step.expected_error &&
+        static_cast<Errc>(failure.code()) == Errc::invalid_argument)
+        world.fail("region-step", step.text + " is refused as invalid: " + failure.message());
+}
+
 }  // namespace
 
 void RegionOperator::start(const std::vector<RegionStep>& steps) {
@@ -75,6 +85,8 @@ void RegionOperator::perform(const RegionStep& step) {
               [this, step](const regions::ResponsePtr& response) {
                   --open_requests_;
                   if (response && !response->has_failure()) record(step, *response);
+                  if (response && response->has_failure())
+                      check_refusal(*wan_.regions[step.in].world, step, response->failure());
                   judge(step, response ? response->failure().message() : "the server has crashed");
               });
 }
