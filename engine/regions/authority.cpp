@@ -148,6 +148,15 @@ void AuthorityKeeper::move(schema::Request request, const Then& reply) {
 Result<void> AuthorityKeeper::check_serves(const schema::ReplicationQuery& query) const {
     const schema::Authority own = context_.authority();
     if (!context_.is_replica() || state::is_newer(own, query.authority())) return {};
+    const bool was_restored = context_.view->table_index(state::Table::restoration_pieces) > 1;
+    if (was_restored && query.authority().epoch() > own.epoch()) {
+        return fail(Errc::conflict,
+                    "region " + drover::quoted(context_.config.region) +
+                        " was restored from a snapshot and follows " +
+                        drover::quoted(own.region()) +
+                        ", so replication is on hold. Run `drover operator region set-authority "
+                        "-force` with the name of the region that should be the authority");
+    }
     return fail(Errc::conflict, "region " + drover::quoted(context_.config.region) +
                                     " is itself a replica of " + drover::quoted(own.region()) +
                                     "; set the same server.authoritative_region in all regions");

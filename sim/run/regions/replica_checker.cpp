@@ -143,7 +143,13 @@ std::string ReplicaChecker::difference() const {
         const SimulatedRegion* const source = authority_of(region);
         if (source == nullptr) continue;
         // The authority itself is on hold if it has yet to learn of its own appointment.
-        if (was_any_restored(wan_) && (reports_hold(region) || reports_hold(*source))) {
+        // If a restore has undone the appointment, only the regions that know of it are on hold.
+        const schema::Region* const own = state::region_row(source->latest.tables());
+        const bool is_undone = was_restored(*source) && own != nullptr &&
+                               own->authority().region() != source->name() &&
+                               std::ranges::any_of(wan_.regions, reports_hold);
+        if (was_any_restored(wan_) &&
+            (reports_hold(region) || reports_hold(*source) || is_undone)) {
             SOMETIMES("checks.replication_on_hold");
             continue;
         }
