@@ -177,9 +177,11 @@ void consider(const state::AllocationPtr& allocation, const RescheduleInputs& in
     const Duration early = is_follow_up ? follow_up_window : reschedule_window;
     // The follow-up has waited for the delay, whatever the date says. A failure without a finished
     // task is dated by the allocation's last change, and naming the follow-up is such a change.
+    // So is the note that its replacement has found no room.
     const bool is_undated = row.client_status == ClientStatus::failed &&
                             fail_time_of(row).value() == row.body.modify_time();
-    const bool has_waited = is_follow_up && (is_undated || is_dated_ahead(row, inputs.now));
+    const bool has_waited = (is_follow_up && (is_undated || is_dated_ahead(row, inputs.now))) ||
+ (is_undated && last_reschedule_failed(row));
     if (has_waited || time->at - inputs.now <= early) {
         found.now.emplace(row.id, allocation);
         return;
