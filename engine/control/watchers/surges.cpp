@@ -1,6 +1,7 @@
 #include "engine/control/watchers/surges.hpp"
 
 #include "engine/base/sometimes.hpp"
+#include "engine/schema/objects/statuses.hpp"
 #include "engine/schema/objects/surge.hpp"
 #include "engine/state/disruptions/surge.hpp"
 
@@ -72,7 +73,8 @@ void SurgeWatcher::changed(const state::Changes& changes, const state::StateView
     }
     for (const auto& move : changes.of<state::Moves>()) {
         const state::JobKey key{move->namespace_(), move->job_id()};
-        if (move->status() != "moving" && evaluated_.contains(key)) forget_facts(key);
+        if (status_of(*move) != schema::MoveStatus::moving && evaluated_.contains(key))
+            forget_facts(key);
         touch(key, after, now);
     }
 }
