@@ -28,7 +28,11 @@ std::string wrong_reschedule(const PlanCase& plan, const Instance& next, const I
     const bool has_waited = failed->followup_eval_id() == plan.output.evaluation().id();
     if (has_waited && (at > plan.now + wrong_date || at.value() == failed->modify_time()))
         return {};
-    if (plan.now + (has_waited ? batch_window : due_window) < at + delay)
+    // The note of an attempt without room has overwritten the only date of such a failure.
+    const bool has_lost_date = at.value() == failed->modify_time() &&
+                               failed->reschedule_tracker().last_reschedule() == "no placement";
+    const WallTime earliest = has_lost_date ? WallTime{failed->create_time()} : at;
+    if (plan.now + (has_waited || has_lost_date ? batch_window : due_window) < earliest + delay)
         return "comes before its delay of " + duration_text(delay);
     return {};
 }
