@@ -32,6 +32,8 @@ std::string wrong_reschedule(const PlanCase& plan, const Instance& next, const I
     const bool has_lost_date = at.value() == failed->modify_time() &&
                                failed->reschedule_tracker().last_reschedule() == "no placement";
     const WallTime earliest = has_lost_date ? WallTime{failed->create_time()} : at;
+    if (has_lost_date && (at < earliest || plan.now < at))
+        return {};  // the clock has been set back
     if (plan.now + (has_waited || has_lost_date ? batch_window : due_window) < earliest + delay)
         return "comes before its delay of " + duration_text(delay);
     return {};
