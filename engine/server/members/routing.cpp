@@ -42,8 +42,9 @@ Route route_of_write(const Pending& pending, const Group& group, bool ready) {
         Error why{Errc::unsupported, "a namespace's rules for Vault and Consul need " +
                                          state::level_text(state::cluster_rules_level) +
                                          "; run `drover operator upgrade finalize`"};
-        if (group.view.feature_level() == 0) return {Way::hold, {}, std::move(why)};
-        return rejection(std::move(why));
+        if (group.view.feature_level() != 0) return rejection(std::move(why));
+        if (group.leader() && !group.raft.leads()) SOMETIMES("server.follower_awaits_first_level");
+        return {Way::hold, {}, std::move(why)};
     }
     // Reject a write forwarded in another term: the forwarder treats the end of that term as proof
     // that the write never happens.
