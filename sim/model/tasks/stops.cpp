@@ -117,6 +117,8 @@ void expect_reason_of_stop(const Allocation& allocation, Task& task) {
         is_poststop(*task.block))
         return;
     if (only->first == OrderKind::cut_off) task.expect_event("Killing");
+    // The reason is recorded with the order, so it may come before or after such a signal.
+    if (!task.events.empty() && task.events.back() == "Signaling") return;
     if (only->first == OrderKind::run_limit) task.expect_event("Max Run Duration Exceeded");
     if (only->first == OrderKind::sibling)
         task.expect_event("Leader Task Dead, Sibling Task Failed or Main Tasks Dead");
