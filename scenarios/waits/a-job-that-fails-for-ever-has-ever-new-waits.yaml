@@ -1,0 +1,39 @@
+# Every attempt of this job fails, and its poststop task hangs. Each `alloc stop -force` ends one
+# wait, and the next attempt begins another. The check of convergence cannot tell that from a wait
+# that never ends, so this run fails although the engine is right.
+format: sim/1
+name: a-job-that-fails-for-ever-has-ever-new-waits
+expect: fail(class=liveness; check=converge)
+
+cluster: {servers: 1, nodes: [{count: 1}]}
+
+load:
+  - client: {kind: wait-operator, rate: 1/5s, older_than: 20s}
+  - job:
+      at: 3s
+      may_wait: true
+      tasks: [{name: app, run_for: 1s, exit_code: 1}, {name: tidy, run_for: never}]
+      hcl: |
+        job "report" {
+          type = "batch"
+          group "main" {
+            count = 2
+            restart {
+              attempts = 0
+              mode     = "fail"
+            }
+            reschedule {
+              attempts       = 0
+              unlimited      = true
+              delay          = "5s"
+              delay_function = "constant"
+            }
+            task "app" { driver = "exec" }
+            task "tidy" {
+              driver = "exec"
+              lifecycle { hook = "poststop" }
+            }
+          }
+        }
+
+phases: [{name: chaos, for: 60s}, {name: liveness, converge: 6m}]
