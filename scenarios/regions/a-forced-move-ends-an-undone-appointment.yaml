@@ -1,4 +1,5 @@
-# As a-restore-undoes-an-appointment. The command that south names ends its hold.
+# A restore makes the authority a replica again, so south's replication is on hold. A forced move of
+# the authority ends that hold.
 format: sim/1
 name: a-forced-move-ends-an-undone-appointment
 

@@ -181,7 +181,7 @@ void consider(const state::AllocationPtr& allocation, const RescheduleInputs& in
     const bool is_undated = row.client_status == ClientStatus::failed &&
                             fail_time_of(row).value() == row.body.modify_time();
     const bool has_waited = (is_follow_up && (is_undated || is_dated_ahead(row, inputs.now))) ||
- (is_undated && last_reschedule_failed(row));
+                            (is_undated && last_reschedule_failed(row));
     if (has_waited || time->at - inputs.now <= early) {
         found.now.emplace(row.id, allocation);
         return;

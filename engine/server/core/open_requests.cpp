@@ -136,7 +136,7 @@ void OpenRequests::hold(StepContext& step, RequestKey key, std::optional<Error> 
     }
     // Where another leader is known than the one that has not done it, nothing is to be waited for.
     const bool elsewhere = leader && *leader != step.raft.id() && leader != not_done_by;
-    // A reason of this server's own would hold the request again at once.
+    // If this server holds the request itself, a retry without a pause would be a busy loop.
     const Duration pause =
         elsewhere && !pending.held_for ? Duration::zero() : request_retry_interval;
     table_.wake_at(key, std::min(step.now + pause, pending.hold_until));

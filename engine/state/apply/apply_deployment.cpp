@@ -211,7 +211,7 @@ bool count_in_deployment(Context& context, const AllocationRow& now, const Alloc
     schema::Deployment& row = *context.edit_deployment(id);
     schema::DeploymentState* state = group_of(row, now.body.task_group());
     if (state == nullptr) {
-        // Without an index for the verdict, the leader would take each later report for news.
+        // The health result needs its index, or each later report would cause an evaluation.
         if (!placed) SOMETIMES("state.health_outside_deployment");
         return !placed && context.tables().feature_level >= serving_level;
     }

@@ -1,7 +1,7 @@
 # A deployment goes on for the one group that had lacked room, and a replacement of the other group
 # joins it. That one reports a signal every few seconds, but only its health causes an evaluation.
 format: sim/1
-name: a-group-outside-its-deployment-is-news-once
+name: a-group-outside-its-deployment-causes-one-evaluation
 
 cluster: {servers: 1, nodes: [{count: 2}]}
 
