@@ -213,13 +213,13 @@ std::string job_settled(const Sight& sight, const JobLoad& load) {
     return {};
 }
 
-std::string no_orphans(const Sight& sight) {
+std::string no_orphans(const Sight& sight, JobRest& jobs) {
     const World& world = sight.world;
     const state::StateView& view = sight.view;
     for (const auto& node : world.nodes) {
         for (const auto& task : node.tasks.running()) {
             const auto row = view.allocation(task.key.allocation);
-            if (!row || row->server_terminal()) {
+            if (!row || (row->server_terminal() && !jobs.excuses_cleanup(world, *row))) {
                 return "task " + task.key.task + " of allocation " + task.key.allocation.text() +
                        " is running, but should have stopped" +
                        sight.agent(node, task.key.allocation);
@@ -288,7 +288,7 @@ std::string Convergence::missing(const World& world, bool in_full) {
         if (auto reason = job_settled(sight, load); !reason.empty()) return reason;
     }
     if (world.scenario.checks.orphans) {
-        if (auto reason = no_orphans(sight); !reason.empty()) return reason;
+        if (auto reason = no_orphans(sight, jobs_); !reason.empty()) return reason;
     }
     for (const auto& node : world.nodes) {
         if (auto reason = node.directories.leftover(world); !reason.empty()) return reason;

@@ -248,6 +248,12 @@ std::string JobRest::missing(const World& world, const state::StateView& view, b
     return reason_ = first_unrest(world, view, in_full);
 }
 
+bool JobRest::excuses_cleanup(const World& world, const state::AllocationRow& row) {
+    return row.client_status == state::ClientStatus::failed && is_meant_to_fail(*row.job) &&
+           group_named(*row.job, row.body.task_group())->reschedule_policy().unlimited() &&
+           grant(excused_, excuse_named("between-runs"), world.wall() - next_run_of(row));
+}
+
 void JobRest::conclude(World& world) const {
     world.judge("converge", judged_jobs_ - imported_jobs_);
     world.omit("imported-waits", {judged_jobs_ - imported_jobs_, imported_jobs_});

@@ -25,6 +25,9 @@ public:
     // job's allocations and evaluations.
     [[nodiscard]] std::string missing(const World& world, const state::StateView& view,
                                       bool in_full);
+    // Whether the allocation is a recent failure of a job that fails for ever. Its poststop tasks
+    // may then still run. It must be asked after missing().
+    [[nodiscard]] bool excuses_cleanup(const World& world, const state::AllocationRow& row);
     // Counts the cases and the excuses of the last look, which has found the jobs at rest.
     void conclude(World& world) const;
 

@@ -4,7 +4,9 @@
 #include <set>
 
 #include "engine/state/features.hpp"
+#include "engine/state/rules/group_index.hpp"
 #include "engine/views/diagnosis.hpp"
+#include "sim/checks/placement/stored_job.hpp"
 #include "sim/script/workloads/waits/interference.hpp"
 #include "sim/script/workloads/workload.hpp"
 #include "sim/world/world.hpp"
@@ -37,16 +39,28 @@ std::string wait_in_words(const schema::Wait& wait) {
     return "the wait `" + wait.kind() + "` (" + wait.subject() + ": " + wait.reason() + ")";
 }
 
+// Returns the failed allocation whose end the wait is for, or null.
+state::AllocationPtr failed_holder(const state::StateView& view, const schema::Wait& wait) {
+    if (wait.kind() != "predecessor" && wait.kind() != "stop") return nullptr;
+    auto holder = view.allocation(state::to_uuid(wait.allocation_id()));
+    if (holder && wait.kind() == "predecessor")
+        holder = view.allocation(state::to_uuid(holder->body.previous_allocation()));
+    return holder && holder->client_status == state::ClientStatus::failed ? holder : nullptr;
+}
+
+// The job fails for ever and is rescheduled without a limit, so one of its attempts always waits.
+bool recurs_for_ever(const state::StateView& view, const schema::Wait& wait) {
+    const state::AllocationPtr holder = failed_holder(view, wait);
+    return holder && is_meant_to_fail(*holder->job) &&
+           state::indexed_group(holder->job, holder->body.task_group())
+               ->reschedule_policy()
+               .unlimited();
+}
+
 // Its command leads to a new attempt, which may wait in the same way. A system job has no
 // reschedule delay: each evaluation replaces what has failed, also the one that a command creates.
 bool may_recur(const state::StateView& view, const schema::Wait& wait) {
-    if (wait.kind() == "predecessor" || wait.kind() == "stop") {
-        auto holder = view.allocation(state::to_uuid(wait.allocation_id()));
-        if (holder && wait.kind() == "predecessor")
-            holder = view.allocation(state::to_uuid(holder->body.previous_allocation()));
-        return holder && holder->job->type() == "system" &&
-               holder->client_status == state::ClientStatus::failed;
-    }
+    if (const auto holder = failed_holder(view, wait)) return holder->job->type() == "system";
     return wait.kind() == "reschedule" || wait.kind() == "deployment" ||
            (wait.kind() == "start" && !wait.command().starts_with("drover var put"));
 }
@@ -81,7 +95,7 @@ std::string WaitOperator::unfinished() const {
     if (!open_.empty())
         return "the operator's command has yet to end " + wait_in_words(open_.begin()->second.wait);
     for (const schema::Wait& wait : surveyed_) {
-        if (first_seen_.contains(wait.id()))
+        if (first_seen_.contains(wait.id()) && !endless_.contains(wait.id()))
             return "the operator has yet to end " + wait_in_words(wait);
     }
     return {};
@@ -110,11 +124,14 @@ void WaitOperator::survey(World& world, Duration interval, Duration older_than) 
     if (std::exchange(surveyed_index_, view.applied_index()) != view.applied_index())
         surveyed_ = all_waits(view);
     const std::map<std::string, Instant> earlier = std::exchange(first_seen_, {});
+    endless_.clear();
     for (const schema::Wait& wait : surveyed_) {
         const auto known = earlier.find(wait.id());
         if (known == earlier.end() && !retries && may_recur(view, wait)) continue;
         const Instant since = known == earlier.end() ? world.now() : known->second;
         first_seen_[wait.id()] = since;
+        if (since - chaos_seen_at_ >= aftermath_time && recurs_for_ever(view, wait))
+            endless_.insert(wait.id());
         const auto has_same_job = [&](const auto& one) {
             return one.second.wait.job_id() == wait.job_id();
         };

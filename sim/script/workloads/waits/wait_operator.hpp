@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -61,6 +62,7 @@ private:
     std::map<std::uint64_t, Remedy> open_;
     std::uint64_t last_number_{};
     std::map<std::string, Instant> first_seen_;  // by ID, the waits that a client will end
+    std::set<std::string> endless_;  // of those, the ones that convergence does not wait for
     Instant chaos_seen_at_{};
     std::uint64_t surveyed_index_{};
     std::vector<schema::Wait> surveyed_;
