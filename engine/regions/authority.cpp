@@ -148,14 +148,17 @@ void AuthorityKeeper::move(schema::Request request, const Then& reply) {
 Result<void> AuthorityKeeper::check_serves(const schema::ReplicationQuery& query) const {
     const schema::Authority own = context_.authority();
     if (!context_.is_replica() || state::is_newer(own, query.authority())) return {};
-    const bool was_restored = context_.view->table_index(state::Table::restoration_pieces) > 1;
-    if (was_restored && query.authority().epoch() > own.epoch()) {
-        return fail(Errc::conflict,
-                    "region " + drover::quoted(context_.config.region) +
-                        " was restored from a snapshot and follows " +
-                        drover::quoted(own.region()) +
-                        ", so replication is on hold. Run `drover operator region set-authority "
-                        "-force` with the name of the region that should be the authority");
+    if (query.authority().epoch() > own.epoch()) {
+        std::string why = "region " + drover::quoted(context_.config.region) +
+                          " does not know yet that it is the authority, and follows " +
+                          drover::quoted(own.region());
+        if (context_.view->table_index(state::Table::restoration_pieces) > 1)
+            why +=
+                ". If this lasts for minutes, a restore has undone the move and replication is on "
+                "hold; "
+                "then run `drover operator region set-authority -force` with the name of the "
+                "region that should be the authority";
+        return fail(Errc::conflict, std::move(why));
     }
     return fail(Errc::conflict, "region " + drover::quoted(context_.config.region) +
                                     " is itself a replica of " + drover::quoted(own.region()) +
