@@ -61,7 +61,6 @@ Result<void> restart_tasks(AllocationRunner& runner, const RestartAsked& request
 Result<void> override_schedule(AllocationRunner& runner, const HoursAsked& request, Turn& turn) {
     const auto named = find_running(runner, request.task);
     if (!named) return tl::unexpected{named.error()};
-    const auto has_work = [](const TaskFacts& task) { return is_live(task) && !is_poststop(task); };
     if (request.wish == HoursAsked::Wish::pause &&
         std::ranges::none_of(runner.tasks().facts(), has_work)) {
         SOMETIMES("client.pause_of_poststop_refused");

@@ -293,8 +293,7 @@ void AllocationRunner::conclude(const std::vector<TaskFacts>& tasks) {
     const bool pending = std::ranges::any_of(
         tasks, [](const auto& task) { return task.situation == Situation::pending; });
     // An end is told only once it is one: until then its resources are not free.
-    const bool working = std::ranges::any_of(
-        tasks, [](const auto& task) { return is_live(task) && !is_poststop(task); });
+    const bool working = std::ranges::any_of(tasks, has_work);
     const std::string before = client_status_;
     if (shutdown_.ran_too_long() && !running && !pending) {
         client_status_ = "complete";

@@ -48,6 +48,10 @@ struct TaskFacts {
 [[nodiscard]] inline bool is_poststop(const TaskFacts& task) {
     return task.kind == TaskKind::poststop;
 }
+// Whether the poststop tasks must wait for it.
+[[nodiscard]] inline bool has_work(const TaskFacts& task) {
+    return is_live(task) && !is_poststop(task);
+}
 
 // The leader goes first and alone, so that it can still reach the other tasks.
 enum class KillStage : std::uint8_t { leader, main, sidecars, never };
