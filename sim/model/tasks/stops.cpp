@@ -136,6 +136,8 @@ void follow_desired_status(Allocation& allocation, Instant now) {
         StopOrder& order =
             give_order(allocation, OrderKind::forced, now, {now, is_due ? now : never});
         order.skips_delays = order.ends_poststop = true;
+        // The kill has its event even if the process exits by itself in the same step.
+        for (Task& task : allocation.tasks) task.was_forced = task.was_forced || !task.has_ended();
     }
     if (!is_stopped) return;
     const Instant delayed = after_group_delay(allocation, now);
@@ -269,7 +271,7 @@ void judge_stop(const Allocation& allocation, Task& task, const std::string& sig
         Rule::stop,
         signal == task.block->kill_signal() && (timeout == kill_timeout(*task.block) || is_kill),
         "task ", task.name(), " is not stopped with its kill_signal and kill_timeout");
-    if (is_kill) process.is_kill_sent = task.was_forced = true;
+    if (is_kill) process.is_kill_sent = true;
     const Instant now = context.now, sent_at = std::exchange(process.stop_sent_at, now);
     if (std::exchange(process.is_stop_sent, true)) {
         return context.require(Rule::stop, now >= later(sent_at, timeout), "task ", task.name(),
