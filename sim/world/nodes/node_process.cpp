@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "engine/base/ensure.hpp"
+#include "engine/base/fault_site.hpp"
 #include "engine/base/match.hpp"
 #include "engine/base/numbers.hpp"
 #include "engine/consul_vault/fingerprint.hpp"
@@ -339,9 +340,15 @@ void NodeProcess::carry_out(World& world, client::Effect& effect) {
 
 void NodeProcess::send_request(World& world, const client::SendRequest& effect) {
     const bool has_owner = effect.request->register_node().has_owner();
-    const auto known = known_with(*effect.request);
+    auto known = known_with(*effect.request);
     // A restore may revive an allocation, and this report then registers its services again.
     if (known) confirmed_.not_ended.insert(known->not_ended.begin(), known->not_ended.end());
+    // The next request has the rest of a batch that was cut.
+    const SiteSet cut = SiteSet{1} << std::to_underlying(FaultSite::report_cut);
+    static const std::int64_t batch_max = client::Config{}.report_batch_max;
+    if ((ArmedSites::of_thread() & cut) != 0 ||
+        effect.request->update_allocations().allocations_size() >= batch_max)
+        known.reset();
     link.ask(
         world, effect.request,
         [number = number_, ticket = effect.ticket, known, has_owner](World& later,
