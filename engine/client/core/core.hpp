@@ -63,7 +63,10 @@ private:
     void advance_plugins(bool had_lease, Turn& turn);
     void store_agent(Turn& turn);
     void store_jobs_apart(Turn& turn);
-    [[nodiscard]] Retention retention() const { return {reports_, unstored_ends_, handovers_}; }
+    [[nodiscard]] Retention retention() const {
+        const bool awaits_list = ownership_.state_replaced() && watch_.index() == 0;
+        return {reports_, unstored_ends_, handovers_, awaits_list};
+    }
 
     // core.cpp: the order in which the parts see a touched allocation
     void settle(Turn& turn);

@@ -38,6 +38,14 @@ std::vector<Uuid> collectable(const RunnerTable& runners, const Retention& reten
     return ids;
 }
 
+// Only an operator may remove the files of an orphan.
+std::vector<Uuid> collectable_unasked(const RunnerTable& runners, const Retention& retention) {
+    std::vector<Uuid> ids = collectable(runners, retention);
+    if (!retention.awaits_list || ids.empty()) return ids;
+    SOMETIMES("client.collection_awaits_list_after_restore");
+    return {};
+}
+
 bool may_collect_on_request(const AllocationRunner& runner, const Retention& retention) {
     // Only the first list shows whether a damaged record was an orphan's.
     if (runner.is_quarantined() && !retention.reports.is_allowed()) return false;
@@ -60,7 +68,7 @@ void remove_leftovers(const RunnerTable& runners, Turn& turn) {
 
 void limit_ended(RunnerTable& runners, const Retention& retention, Turn& turn) {
     if (runners.all().size() <= turn.config.ended_max) return;
-    auto oldest = collectable(runners, retention);
+    auto oldest = collectable_unasked(runners, retention);
     oldest.resize(oldest.size() - std::min(oldest.size(), turn.config.ended_max));
     for (const Uuid& id : oldest) runners.edit(id)->remove(turn);
 }
@@ -76,7 +84,7 @@ void check_disk_use(const DisksMeasured& input, RunnerTable& runners, const Rete
                          input.inodes_percent > config.inodes_percent_max;
     const std::size_t in_progress = turn.cleanups.directory_count();
     if (is_full && in_progress < config.removed_at_once) {
-        auto oldest = collectable(runners, retention);
+        auto oldest = collectable_unasked(runners, retention);
         oldest.resize(std::min(oldest.size(), config.removed_at_once - in_progress));
         for (const Uuid& id : oldest) runners.edit(id)->remove(turn);
     }

@@ -19,6 +19,8 @@ struct Retention {
     const ReportBatch& reports;
     const UnstoredEnds& unstored_ends;
     const DataHandovers& handovers;
+    // The servers were restored, and only their complete list shows which allocations are orphans.
+    bool awaits_list{};
 };
 
 // Call this in the first step. A killed agent may have erased an allocation's record before its
