@@ -231,6 +231,9 @@ std::string_view PackedAllocation::desired_status() const {
 std::string_view PackedAllocation::client_status() const {
     return text(Allocation::kClientStatusFieldNumber);
 }
+std::string_view PackedAllocation::desired_description() const {
+    return text(Allocation::kDesiredDescriptionFieldNumber);
+}
 std::string_view PackedAllocation::client_description() const {
     return text(Allocation::kClientDescriptionFieldNumber);
 }

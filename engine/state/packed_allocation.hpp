@@ -69,6 +69,7 @@ public:
     [[nodiscard]] std::string_view job_id() const;
     [[nodiscard]] std::string_view task_group() const;
     [[nodiscard]] std::string_view desired_status() const;
+    [[nodiscard]] std::string_view desired_description() const;
     [[nodiscard]] std::string_view client_status() const;
     [[nodiscard]] std::string_view client_description() const;
     [[nodiscard]] std::uint64_t job_version() const;

@@ -17,6 +17,7 @@
 #include "engine/scheduler/reconcile/replacement_versions.hpp"
 #include "engine/schema/evaluation.pb.h"
 #include "engine/state/disruptions/disruption_budget.hpp"
+#include "engine/state/disruptions/replacements.hpp"
 
 namespace drover::scheduler {
 
@@ -50,7 +51,7 @@ struct ReconcileInputs {
 
 inline constexpr const char* not_needed = "alloc not needed due to job update";
 inline constexpr const char* stopped_for_migration = "alloc is being migrated";
-inline constexpr const char* stopped_for_update = "alloc is being updated due to job update";
+using state::stopped_for_update;
 
 struct Stop {
     state::AllocationPtr allocation;

@@ -58,9 +58,11 @@ bool was_lost(const AllocationRow& row) {
 }  // namespace
 
 bool is_missed(const AllocationRow& row) {
-    const bool was_wanted = !row.server_terminal() || row.body.desired_transition().migrate() ||
-                            was_lost(row) || row.desired_status == DesiredStatus::evict;
-    return was_wanted && row.terminal() && row.body.next_allocation().empty();
+    if (!row.terminal() || !row.body.next_allocation().empty()) return false;
+    // A plan may be committed in part, with the stop for an update but without its replacement.
+    return !row.server_terminal() || row.body.desired_transition().migrate() || was_lost(row) ||
+           row.desired_status == DesiredStatus::evict ||
+           row.body.desired_description() == stopped_for_update;
 }
 
 bool held_name_later(const AllocationRow& row, const AllocationRow& other) {

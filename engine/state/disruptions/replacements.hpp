@@ -18,6 +18,8 @@ namespace drover::state {
 // The description of a failed deployment has this text if the failure has reverted the job.
 inline constexpr std::string_view rollback_mark = " - rolling back to job version ";
 
+inline constexpr const char* stopped_for_update = "alloc is being updated due to job update";
+
 // Whether the allocation ended unintentionally and was not replaced, so that its name must be
 // refilled.
 [[nodiscard]] bool is_missed(const AllocationRow& row);

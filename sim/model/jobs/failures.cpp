@@ -69,6 +69,11 @@ bool was_lost(const Instance& one) {
     return one.is("lost") || (!states.empty() && states.rbegin()->value() == "lost");
 }
 
+bool needs_successor(const Instance& one) {
+    return one.must_migrate() || was_lost(one) || one->desired_status() == "evict" ||
+           one->desired_description().starts_with("alloc is being updated");
+}
+
 std::optional<WallTime> lost_from(const Fleet& fleet, const Instance& one) {
     constexpr WallTime at_once{};
     const Host* const host = fleet.host_of(one);

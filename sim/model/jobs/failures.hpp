@@ -29,6 +29,8 @@ struct DisconnectRules {
 [[nodiscard]] std::optional<WallTime> away_since(const Instance& one);
 // The servers have marked it as lost, even if its node has reported its end since.
 [[nodiscard]] bool was_lost(const Instance& one);
+// The servers have stopped it, but still want its instance.
+[[nodiscard]] bool needs_successor(const Instance& one);
 // Returns from when on the servers must mark a live allocation as lost, if its node stays as it is.
 [[nodiscard]] std::optional<WallTime> lost_from(const Fleet& fleet, const Instance& one);
 

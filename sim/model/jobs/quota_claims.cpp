@@ -53,10 +53,7 @@ Fate fate_of(const JobRecords& records, const Instance& one) {
     if (is_batch && is_drained_work(one) && !one.is_wanted())
         return either(!one.has_ended() || (one.is("lost") && disconnect_rules_of(one).replaces) ||
                       (one.is("failed") && has_attempt_left(one, failed_at(one))));
-    if (!one.is_wanted())
-        return one.must_migrate() || was_lost(one) || one->desired_status() == "evict"
-                   ? Fate::is_replaced
-                   : Fate::history;
+    if (!one.is_wanted()) return needs_successor(one) ? Fate::is_replaced : Fate::history;
     if (one.is("failed")) return either(is_failure_replaced(records, one));
     return either(!is_batch || one.is("lost"));
 }

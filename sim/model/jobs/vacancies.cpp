@@ -147,8 +147,7 @@ private:
 
     static bool was_taken_away(const Instance& one) {
         return one->next_allocation().empty() &&
-               (one.must_migrate() || was_lost(one) || one->desired_status() == "evict" ||
-                (one.is_wanted() && one.is("complete")));
+               (needs_successor(one) || (one.is_wanted() && one.is("complete")));
     }
 
     // A failed allocation of a system job waits for the job's next evaluation.
