@@ -283,10 +283,7 @@ private:
     }
 
     [[nodiscard]] std::int64_t queued(const schema::GroupStatus& group) const {
-        const state::JobSummaryPtr summary = view_.job_summary(key_);
-        const auto* const counts =
-            summary ? state::row_of_group(summary->summary(), group.name()) : nullptr;
-        return counts != nullptr ? counts->queued() : 0;
+        return queued_allocations(view_, key_, group.name());
     }
 
     // The allocations of a system job that wait for room on a node that has none of the group.

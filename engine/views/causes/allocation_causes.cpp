@@ -92,11 +92,17 @@ bool is_on_closed_node(const state::StateView& view, const state::AllocationRow&
            eligibility_of(*node) != schema::Eligibility::eligible;
 }
 
+// The note of an attempt without room outlasts that wait if a clock was ahead at the time.
+bool replacement_lacks_room(const state::StateView& view, const state::AllocationRow& row) {
+    return scheduler::last_reschedule_failed(row) &&
+           queued_allocations(view, state::job_of(row), row.body.task_group()) != 0;
+}
+
 void add_reschedule_wait(Cause& cause, const state::StateView& view,
                          const state::AllocationRow& row) {
     // Batch work without a retry is over. A placement that has failed is a wait of its own.
     const bool is_over = runs_to_completion(*row.job) && cause.retry_at() == 0;
-    const bool lacks_room = scheduler::last_reschedule_failed(row) && cause.retry_at() == 0;
+    const bool lacks_room = replacement_lacks_room(view, row) && cause.retry_at() == 0;
     if (is_over || lacks_room || is_on_closed_node(view, row) || is_halted_by_deployment(view, row))
         return;
     *cause.mutable_wait() =
@@ -128,7 +134,7 @@ Cause of_failed(const state::StateView& view, const state::AllocationRow& row) {
         cause->set_retry_at(follow_up->wait_until());
     } else if (const auto next = scheduler::next_reschedule(row); !next || !next->eligible) {
         cause->mutable_text()->append(", no retry is left");
-    } else if (!scheduler::last_reschedule_failed(row)) {
+    } else if (!replacement_lacks_room(view, row)) {
         cause->set_retry_at(next->at.value());  // it shares the follow-up of another failure
     }
     add_reschedule_wait(*cause, view, row);
@@ -325,6 +331,13 @@ std::optional<Cause> allocation_cause(const state::StateView& view,
     cause->set_allocation_id(row.id.raw());
     cause->set_group(std::string{row.body.task_group()});
     return cause;
+}
+
+std::int64_t queued_allocations(const state::StateView& view, const state::JobKey& job,
+                                std::string_view group) {
+    const state::JobSummaryPtr summary = view.job_summary(job);
+    const auto* const counts = summary ? state::row_of_group(summary->summary(), group) : nullptr;
+    return counts != nullptr ? counts->queued() : 0;
 }
 
 }  // namespace drover::views

@@ -19,4 +19,8 @@ namespace drover::views {
 // Returns an empty string if the event is no failure.
 [[nodiscard]] std::string failure_text(const schema::TaskEvent& event);
 
+// Returns how many allocations of the group the latest evaluation could not place.
+[[nodiscard]] std::int64_t queued_allocations(const state::StateView& view,
+                                              const state::JobKey& job, std::string_view group);
+
 }  // namespace drover::views
