@@ -30,8 +30,9 @@ std::string wrong_start(const PlanCase& plan, const schema::TaskGroup& group) {
     const std::int64_t outdated = outdated_count(plan, group);
     const bool deploys = update.max_parallel() > 0 && !job.type().ends_with("batch");
     // "The deployment of a system job starts only once a node has room for the new version."
-    const bool is_due =
-        job.type() == "service" || (plan.deploys_system_jobs && !plan.placed.empty());
+    const bool has_room = std::ranges::any_of(
+        plan.placed, [&](const Instance& one) { return one.job->version() == job.version(); });
+    const bool is_due = job.type() == "service" || (plan.deploys_system_jobs && has_room);
     if (own == groups.end())
         return deploys && outdated > 0 && is_due ? "is updated without a deployment" : "";
     if (!deploys) return "gets a deployment, although it has none";
