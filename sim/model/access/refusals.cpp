@@ -32,14 +32,6 @@ bool is_outside_limits(const schema::TaskGroup& group, std::int64_t count) {
     return group.has_scaling() && (count < group.scaling().min() || count > group.scaling().max());
 }
 
-// "A group that writes to a `single-node-writer` volume needs `per_alloc` for a count above 1."
-bool has_single_writer(const schema::TaskGroup& group) {
-    return std::ranges::any_of(group.volumes(), [](const schema::VolumeRequest& one) {
-        return one.type() == "csi" && one.access_mode() == "single-node-writer" &&
-               !one.read_only() && !one.per_alloc();
-    });
-}
-
 bool is_invalid_count(const schema::Job& job, std::int64_t count) {
     return count < 0 || (job.type().starts_with("sys") && count > 1);
 }
@@ -330,6 +322,13 @@ std::string written_job(const schema::Request& request) {
 
 bool exceeds_limits(const schema::ScaleJobRequest& scale, const schema::Job& job) {
     return !scale.only_note() && is_outside_limits(find_group(job, scale.group()), scale.count());
+}
+
+bool has_single_writer(const schema::TaskGroup& group) {
+    return std::ranges::any_of(group.volumes(), [](const schema::VolumeRequest& one) {
+        return one.type() == "csi" && one.access_mode() == "single-node-writer" &&
+               !one.read_only() && !one.per_alloc();
+    });
 }
 
 }  // namespace drover::sim::model::access

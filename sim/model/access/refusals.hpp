@@ -29,4 +29,7 @@ struct Refusals {
 
 [[nodiscard]] bool exceeds_limits(const schema::ScaleJobRequest& scale, const schema::Job& job);
 
+// "A group that writes to a `single-node-writer` volume needs `per_alloc` for a count above 1."
+[[nodiscard]] bool has_single_writer(const schema::TaskGroup& group);
+
 }  // namespace drover::sim::model::access

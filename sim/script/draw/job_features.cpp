@@ -113,7 +113,7 @@ constexpr JobFeature feature_table[]{
      "service {;name = 'meshed';port = '80';"
      "connect {;sidecar_service {;<15%disable_default_tcp_check = true>;};};}"},
     {"gateway", 100, "consul,!proxy", Scope::group,
-     "service {;name = 'meshed';port = '80';"
+     "service {;name = 'gate-${JOB}';port = '80';"  // two namespaces must not share the name
      "connect {;gateway {;terminating {;service {;name = 'db';};};};};}"},
     {"deaf proxy", 60, "proxy", Scope::load,
      "tasks: [{name: connect-proxy-meshed, "

@@ -7,6 +7,7 @@
 #include "engine/schema/task.pb.h"
 #include "engine/state/features.hpp"
 #include "sim/checks/placement/stored_job.hpp"
+#include "sim/model/access/refusals.hpp"
 #include "sim/scenario/import/imported_state.hpp"
 #include "sim/scenario/verb.hpp"
 
@@ -73,7 +74,9 @@ DrawnJob job_traits(const JobLoad& load, const Traits& of_cluster) {
     Traits& traits = job.traits;
     traits.insert(load.type);
     add_trait(traits, "finite", load.type.ends_with("batch"));
-    add_trait(traits, "counted", !load.on_every_node());
+    const bool is_single =
+        std::ranges::any_of(load.spec->task_groups(), model::access::has_single_writer);
+    add_trait(traits, "counted", !load.on_every_node() && !is_single);
     add_trait(traits, "periodic", !load.cron.empty());
     add_trait(traits, "parameterized", load.parameterized);
     add_trait(traits, "rolling", load.rolls);
