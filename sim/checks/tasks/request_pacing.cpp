@@ -9,7 +9,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// A restore, a changed address or a step of the clock calls for a few requests at once.
+// A restore or a changed address calls for a few requests at once.
 constexpr int burst_max = 12;
 // A report is also repeated if the servers list something else.
 constexpr int repetitions_max = 4;
@@ -41,6 +41,12 @@ void RequestPacing::judge(World& world, const NodeProcess& node, const AgentStep
     }
     if (now > std::max(heartbeat_due_, registration_due_))
         world.fail("pacing", node.name() + " is late with its heartbeat");
+}
+
+void RequestPacing::clock_stepped() {
+    for (auto& [name, stream] : streams_) {
+        if (!stream.is_failing) stream.next_gap = {};
+    }
 }
 
 // A new catalog epoch says that the servers may have dropped the node's services.
