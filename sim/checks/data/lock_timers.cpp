@@ -1,5 +1,6 @@
 #include "sim/checks/data/lock_timers.hpp"
 
+#include "engine/base/fault_site.hpp"
 #include "engine/schema/request.pb.h"
 #include "sim/script/workloads/backups.hpp"
 #include "sim/world/world.hpp"
@@ -50,10 +51,12 @@ void LockTimers::server_stepped(World& world, const ServerProcess& server,
         if (const auto* const response = response_in(effect))
             follow_renewal(world, *response, leader);
     }
-    if (server.last_index().value() != server.view().applied_index()) return;
+    // The time for the release begins again when the scenario has made Raft refuse a proposal.
+    const bool is_refusing = ArmedSites::contain(FaultSite::proposal_refused);
+    if (!is_refusing && server.last_index().value() != server.view().applied_index()) return;
     for (auto& [id, timer] : leader.timers) {
         const Instant expiry = timer.written_at + timer.life + timer.delay;
-        if (timer.noticed_at <= expiry) timer.noticed_at = leader.now;
+        if (timer.noticed_at <= expiry || is_refusing) timer.noticed_at = leader.now;
         if (leader.now > timer.noticed_at + lock_release_time_max)
             world.fail("lock", "the leader does not free the expired lock on " + timer.path);
     }

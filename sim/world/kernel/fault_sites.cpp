@@ -51,6 +51,8 @@ SiteSet& ArmedSites::of_thread() {
     return sites;
 }
 
+bool ArmedSites::contain(FaultSite site) { return (of_thread() & bit_of(site)) != 0; }
+
 void FaultSites::switch_on(FaultSite site, Chance chance, Instant now, Duration lasting) {
     std::erase_if(switches_, [&](const Switch& one) { return one.until <= now; });
     switches_.push_back({site, chance, now + lasting});
@@ -71,7 +73,7 @@ SiteSet FaultSites::draw(Instant now, const Prng& root) const {
 
 #pragma GCC diagnostic ignored "-Wattributes"  // Windows has no visibility
 bool drover::fault_site_fires(FaultSite site) noexcept {
-    if ((sim::ArmedSites::of_thread() & sim::bit_of(site)) == 0) return false;
+    if (!sim::ArmedSites::contain(site)) return false;
     sim::count_firing(site);
     return true;
 }

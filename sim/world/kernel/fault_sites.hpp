@@ -26,6 +26,7 @@ public:
     ArmedSites& operator=(const ArmedSites&) = delete;
 
     [[nodiscard]] static SiteSet& of_thread();
+    [[nodiscard]] static bool contain(FaultSite site);
 
 private:
     SiteSet outer_;

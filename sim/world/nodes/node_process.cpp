@@ -344,9 +344,8 @@ void NodeProcess::send_request(World& world, const client::SendRequest& effect) 
     // A restore may revive an allocation, and this report then registers its services again.
     if (known) confirmed_.not_ended.insert(known->not_ended.begin(), known->not_ended.end());
     // The next request has the rest of a batch that was cut.
-    const SiteSet cut = SiteSet{1} << std::to_underlying(FaultSite::report_cut);
     static const std::int64_t batch_max = client::Config{}.report_batch_max;
-    if ((ArmedSites::of_thread() & cut) != 0 ||
+    if (ArmedSites::contain(FaultSite::report_cut) ||
         effect.request->update_allocations().allocations_size() >= batch_max)
         known.reset();
     link.ask(
