@@ -107,7 +107,8 @@ void Rollouts::answered(World& world, std::uint64_t number, const Answer& answer
     if (granted || is_refusal(world, answer)) {
         world.marks.add_decision(wish.mark, !granted);
         if (!granted) note_refusal(wish.mark, answer.response->failure().message());
-        if (granted && wish.release_after) {
+        // An unanswered attempt may still hold the cluster, although its retry was refused.
+        if ((granted || wish.repeated) && wish.release_after) {
             has_unanswered_hold_ = has_unanswered_hold_ || wish.repeated;
             world.after(*wish.release_after,
                         [](World& later) { later.part<Rollouts>().release(later); });
