@@ -10,6 +10,7 @@
 #include "engine/state/features.hpp"
 #include "engine/state/rules/catalog.hpp"
 #include "sim/checks/placement/stored_job.hpp"
+#include "sim/scenario/task_environment.hpp"
 #include "sim/world/external/simulated_proxies.hpp"
 #include "sim/world/world.hpp"
 

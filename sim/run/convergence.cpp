@@ -19,6 +19,7 @@
 #include "sim/checks/service_catalog.hpp"
 #include "sim/checks/variable_keys.hpp"
 #include "sim/run/job_report.hpp"
+#include "sim/scenario/task_environment.hpp"
 #include "sim/script/faults/disk_faults.hpp"
 #include "sim/script/workloads/cluster_import.hpp"
 #include "sim/script/workloads/drains.hpp"

@@ -38,6 +38,16 @@ inline constexpr std::string_view blocks_start_key = "SIM_BLOCKS_START";
     return {};
 }
 
+// Returns true if the job's simulated tasks exit with a non-zero code.
+[[nodiscard]] inline bool is_meant_to_fail(const schema::Job& job) {
+    return std::ranges::any_of(job.task_groups(), [](const schema::TaskGroup& group) {
+        return std::ranges::any_of(group.tasks(), [](const schema::Task& task) {
+            const std::string_view code = variable_of(task, "SIM_EXIT_CODE");
+            return !code.empty() && code != "0";
+        });
+    });
+}
+
 // The revision identifies the registration that a job came from, even after a revert has changed
 // the job's version.
 inline constexpr std::string_view revision_key = "REVISION";

@@ -8,7 +8,6 @@
 #include "engine/schema/task.pb.h"
 #include "engine/schema/value.pb.h"
 #include "sim/model/placement/placer.hpp"
-#include "sim/scenario/task_environment.hpp"
 
 namespace drover::sim {
 
@@ -33,15 +32,6 @@ bool allows_node(const schema::Job& job, const schema::Node& node) {
 bool needs_distinct_hosts(const schema::Job& job) {
     return std::any_of(job.constraints().begin(), job.constraints().end(),
                        [](const auto& one) { return one.operand() == "distinct_hosts"; });
-}
-
-bool is_meant_to_fail(const schema::Job& job) {
-    return std::ranges::any_of(job.task_groups(), [](const schema::TaskGroup& group) {
-        return std::ranges::any_of(group.tasks(), [](const schema::Task& task) {
-            const std::string_view code = variable_of(task, "SIM_EXIT_CODE");
-            return !code.empty() && code != "0";
-        });
-    });
 }
 
 }  // namespace drover::sim

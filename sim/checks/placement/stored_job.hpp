@@ -23,7 +23,5 @@ namespace drover::sim {
 // Considers only the job's node pool and its constraint on the node class.
 [[nodiscard]] bool allows_node(const schema::Job& job, const schema::Node& node);
 [[nodiscard]] bool needs_distinct_hosts(const schema::Job& job);
-// Returns true if the job's simulated tasks exit with a non-zero code.
-[[nodiscard]] bool is_meant_to_fail(const schema::Job& job);
 
 }  // namespace drover::sim

@@ -9,6 +9,7 @@
 #include "sim/checks/placement/stored_job.hpp"
 #include "sim/model/access/refusals.hpp"
 #include "sim/scenario/import/imported_state.hpp"
+#include "sim/scenario/task_environment.hpp"
 #include "sim/scenario/verb.hpp"
 
 namespace drover::sim {

@@ -6,6 +6,7 @@
 #include "io/runtime/clock.hpp"
 #include "sim/checks/placement/stored_job.hpp"
 #include "sim/run/assertions.hpp"
+#include "sim/scenario/task_environment.hpp"
 #include "sim/tools/real/real_register.hpp"
 #include "sim/tools/real/real_steps.hpp"
 

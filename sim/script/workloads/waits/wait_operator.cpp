@@ -6,7 +6,7 @@
 #include "engine/state/features.hpp"
 #include "engine/state/rules/group_index.hpp"
 #include "engine/views/diagnosis.hpp"
-#include "sim/checks/placement/stored_job.hpp"
+#include "sim/scenario/task_environment.hpp"
 #include "sim/script/workloads/waits/interference.hpp"
 #include "sim/script/workloads/workload.hpp"
 #include "sim/world/world.hpp"
