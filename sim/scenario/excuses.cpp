@@ -58,6 +58,8 @@ constexpr Excuse excuse_table[]{
 
     // ---- access and data
 
+    {"lock", "refused-release", 12s,
+     "The scenario makes Raft refuse proposals, so the release of a lock needs more retries."},
     {"readers", "state-replaced", 10s,
      "A server ends all blocking queries when a snapshot replaces its state."},
     {"converge", "late-report-before-0.4.0", 1h,

@@ -51,13 +51,13 @@ void LockTimers::server_stepped(World& world, const ServerProcess& server,
         if (const auto* const response = response_in(effect))
             follow_renewal(world, *response, leader);
     }
-    // The time for the release begins again when the scenario has made Raft refuse a proposal.
-    const bool is_refusing = ArmedSites::contain(FaultSite::proposal_refused);
-    if (!is_refusing && server.last_index().value() != server.view().applied_index()) return;
+    if (ArmedSites::contain(FaultSite::proposal_refused)) refusal_forced_at_ = world.now();
+    if (server.last_index().value() != server.view().applied_index()) return;
     for (auto& [id, timer] : leader.timers) {
         const Instant expiry = timer.written_at + timer.life + timer.delay;
-        if (timer.noticed_at <= expiry || is_refusing) timer.noticed_at = leader.now;
-        if (leader.now > timer.noticed_at + lock_release_time_max)
+        if (timer.noticed_at <= expiry) timer.noticed_at = leader.now;
+        if (leader.now > timer.noticed_at + lock_release_time_max &&
+            !(refusal_forced_at_ && world.excuses("refused-release", *refusal_forced_at_)))
             world.fail("lock", "the leader does not free the expired lock on " + timer.path);
     }
 }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 
@@ -42,6 +43,7 @@ private:
     void follow_renewal(World& world, const schema::Response& response, Leader& leader) const;
 
     bool has_locks_{};
+    std::optional<Instant> refusal_forced_at_;
     std::vector<Leader> leaders_;               // by server
     std::set<std::string> renewed_, given_up_;  // the lock IDs for which a holder has asked that
 };

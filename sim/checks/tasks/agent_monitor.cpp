@@ -115,7 +115,7 @@ void AgentMonitor::follow_clock() {
     const Duration before = std::exchange(memory_.wall_offset, offset);
     if (before == Duration{} || offset == before) return;
     session_.agent.clock_jumped_at = now_;
-    session_.pacing.clock_stepped();
+    if (offset - before >= std::chrono::seconds{1}) session_.pacing.clock_stepped_ahead();
     memory_.contact_at = saturating_sub(memory_.contact_at, std::max(offset - before, Duration{}));
 }
 

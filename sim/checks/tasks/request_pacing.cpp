@@ -9,7 +9,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// A restore or a changed address calls for a few requests at once.
+// A restore, a changed address or a step of the clock calls for a few requests at once.
 constexpr int burst_max = 12;
 // A report is also repeated if the servers list something else.
 constexpr int repetitions_max = 4;
@@ -43,9 +43,9 @@ void RequestPacing::judge(World& world, const NodeProcess& node, const AgentStep
         world.fail("pacing", node.name() + " is late with its heartbeat");
 }
 
-void RequestPacing::clock_stepped() {
+void RequestPacing::clock_stepped_ahead() {
     for (auto& [name, stream] : streams_) {
-        if (!stream.is_failing) stream.next_gap = {};
+        if (!stream.is_failing && is_heartbeat(*stream.request)) stream.next_gap = {};
     }
 }
 

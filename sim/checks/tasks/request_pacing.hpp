@@ -16,8 +16,8 @@ class World;
 class RequestPacing {
 public:
     void judge(World& world, const NodeProcess& node, const AgentStep& step, Instant now);
-    // The node cannot tell a step of its clock from a suspension, so it asks the servers at once.
-    void clock_stepped();
+    // The node cannot tell such a step from a suspension, so it sends a heartbeat at once.
+    void clock_stepped_ahead();
 
 private:
     using Subject = std::tuple<int, int, std::string>;  // kind of request and query, and the object

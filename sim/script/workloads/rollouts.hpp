@@ -46,7 +46,7 @@ private:
         std::string scaled_job;  // whose count is another once it is acknowledged
         std::uint32_t count{};
         bool repeated{};
-        std::optional<Duration> release_after{};  // of a hold, from its acknowledgement
+        std::optional<Duration> release_after{};  // of a hold, from the response
     };
     void begin(World& world, Wish wish);
     void release(World& world);
