@@ -33,7 +33,8 @@ void warn_of_running_hooks(const ImportedState& imported) {
     }
     for (std::size_t lines = 0; const auto& [hook, age] : hooks) {
         if (++lines > lines_max) break;
-        std::cerr << "sim: warning: " << escaped_for_terminal(hook) << " has not ended after "
+        // A snapshot shows the time only until its last write.
+        std::cerr << "sim: warning: " << escaped_for_terminal(hook) << " has run for at least "
                   << whole_seconds(age) << " in the snapshot, but a simulated one ends after 2s\n";
     }
     if (hooks.size() > lines_max)

@@ -169,6 +169,11 @@ private:
             if (is_new_read(reader, read))
                 add_once(outcome_.doubts, "The new version of " + job_label(reader.job) + " " +
                                               text + "has no instance.");
+            else if (reader.block != nullptr && !read.is_in_consul &&
+                     record_.instances.of(reader.job).has_new)
+                assumed_["The service " + read.name + tag +
+                         " has no instance, and these jobs start without it"]
+                    .insert(reader.job);
         }
         if (fate.has_changed && reader.block != nullptr) note_reaction(reader, read);
         if (fate.providers.contains(reader.job) || (!fate.is_lost && fate.gap == Duration{}))

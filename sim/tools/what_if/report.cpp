@@ -43,8 +43,10 @@ std::string verdict_of(const WhatIfOutcome& outcome) {
     const auto down = std::ranges::max_element(outcome.jobs, {}, [](const JobOutcome& job) {
         return std::pair{job.was_down(), job.down_before};
     });
-    return down != outcome.jobs.end() && down->was_down() ? text + " " + down_sentence(*down)
-                                                          : text;
+    const auto down_count = std::ranges::count_if(outcome.jobs, &JobOutcome::was_down);
+    if (down_count > 0) text += " " + down_sentence(*down);
+    if (down_count > 1) text += " In all, " + to_string(down_count) + " jobs were already down.";
+    return text;
 }
 
 std::string range_text(const std::string& low, const std::string& high) {
@@ -181,6 +183,7 @@ std::string what_if_text(const std::vector<WhatIfOutcome>& outcomes) {
            (effects.empty() ? "" : "\n") + jobs_table(worst) + findings_text(worst) +
            "\nChecks: the model of the manual is off; sim run judges the engine's decisions" +
            "\nSeeds: " + to_string(worst.seeds) +
+           (worst.seeds > 1 ? "; a figure that differs between them is a range" : "") +
            "\nQuorum: " + (worst.keeps_quorum() ? "kept" : "lost") + ", with " +
            to_string(worst.servers_left) + " of " + views::counted(worst.servers, "server") +
            "\nResult: " + escaped_for_terminal(verdict_of(worst)) + "\n";

@@ -173,6 +173,13 @@ TEST(WhatIfTemplates, a_new_version_that_reads_an_unknown_tag_is_doubted) {
     EXPECT_FALSE(next.text.contains("hush")) << next.text;
 }
 
+TEST(WhatIfTemplates, a_new_job_that_reads_a_misspelt_service_is_named) {
+    const std::string block = hcl_template(R"({{ range nomadService "bd" }}{{ end }})");
+    expect_answer(predict(db_and_api(hcl_template(reads_db)), {}, hcl_job("new", "", block)),
+                  Survival::survives,
+                  "The service bd has no instance, and these jobs start without it: new.");
+}
+
 TEST(WhatIfTemplates, a_missing_variable_keeps_a_new_version_from_starting) {
     const std::string snapshot = snapshot_with(load_entry(hcl_job("web", "")));
     const auto run = [&](const std::string& text) {

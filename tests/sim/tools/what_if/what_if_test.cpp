@@ -106,6 +106,7 @@ TEST(WhatIf, a_service_that_runs_but_does_not_serve_is_called_down) {
 cluster: {nodes: [{count: 2}]}
 load:
   - job: {id: sick, count: 2, at: 3s, service: {check: 5s, hangs_after: 20s}}
+  - job: {id: worse, count: 1, at: 5s, service: {check: 5s, hangs_after: 25s}}
   - job: {id: well, count: 1, at: 3s}
 )");
     const auto outcomes = ask_shop({.scalings = {"well=2"}}, snapshot_at(sick, 40s)).value();
@@ -114,6 +115,7 @@ load:
               (std::tuple{0, 0, 2, true}));
     EXPECT_TRUE(outcomes.front().survives()) << "the change has not taken it down";
     EXPECT_TRUE(what_if_text(outcomes).contains("The job sick has been down for"));
+    EXPECT_TRUE(what_if_text(outcomes).contains("In all, 2 jobs were already down."));
     EXPECT_FALSE(job_in(outcomes.front(), "well").was_down());
 }
 
