@@ -96,8 +96,10 @@ std::string ignored_stagger(const PlanCase& plan, const schema::TaskGroup& group
     });
     const auto recent =
         std::ranges::count_if(plan.records.instances_of(group), [&](const auto& one) {
-            return outdated_by(one) != nullptr &&
-                   plan.now - WallTime{one->create_time()} < Duration{update.stagger()};
+            // A date in the future comes from a clock that was ahead, and does not show an age.
+            const Duration age = plan.now - WallTime{one->create_time()};
+            return outdated_by(one) != nullptr && age >= Duration{} &&
+                   age < Duration{update.stagger()};
         });
     return update.max_parallel() > 0 && planned > 0 && planned + recent > update.max_parallel()
                ? "is updated faster than its stagger allows"
