@@ -156,8 +156,13 @@ void JoinHandshakes::send(World& world, std::uint32_t from, const membership::Se
     const Route route{from, there->number(), MessageKind::join};
     for (const Duration delay : world.filters.send(world, route, [] { return usual_bytes; })) {
         world.filters.deliver(world, route, delay,
-                              [to = there->number(), address = there->address(),
+                              [from, to = there->number(), address = there->address(),
+                               sender = world.servers[from].process(), receiver = there->process(),
                                message = effect.message](World& later) {
+                                  // No connection joins a process with one that had ended before.
+                                  if (later.servers[from].process() != sender &&
+                                      later.servers[to].process() != receiver)
+                                      return;
                                   if (!later.join_handshakes.listens(later, to) ||
                                       later.servers[to].address() != address)
                                       return;
