@@ -10,8 +10,8 @@
 #include "engine/state/features.hpp"
 #include "engine/state/rules/catalog.hpp"
 #include "sim/checks/placement/stored_job.hpp"
-#include "sim/scenario/task_environment.hpp"
 #include "sim/world/external/simulated_proxies.hpp"
+#include "sim/world/nodes/failing_jobs.hpp"
 #include "sim/world/world.hpp"
 
 namespace drover::sim {
@@ -153,7 +153,7 @@ std::string catalog_difference(const World& world, const state::StateView& view)
             continue;
         // A group's service stays while the restart policy of a job file delays its task.
         const auto row = view.allocation(state::to_uuid(instance->alloc_id()));
-        if (world.scenario.has_job_files && row && is_meant_to_fail(*row->job)) continue;
+        if (world.scenario.has_job_files && row && keeps_failing(world, *row->job)) continue;
         return instance->id() + " is registered, but its task is not running";
     }
     for (const NodeProcess& node : world.nodes) {

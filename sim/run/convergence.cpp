@@ -19,7 +19,6 @@
 #include "sim/checks/service_catalog.hpp"
 #include "sim/checks/variable_keys.hpp"
 #include "sim/run/job_report.hpp"
-#include "sim/scenario/task_environment.hpp"
 #include "sim/script/faults/disk_faults.hpp"
 #include "sim/script/workloads/cluster_import.hpp"
 #include "sim/script/workloads/drains.hpp"
@@ -27,6 +26,7 @@
 #include "sim/script/workloads/rollouts.hpp"
 #include "sim/script/workloads/waits/wait_operator.hpp"
 #include "sim/script/workloads/workload.hpp"
+#include "sim/world/nodes/failing_jobs.hpp"
 #include "sim/world/world.hpp"
 
 namespace drover::sim {
@@ -206,7 +206,7 @@ std::string job_settled(const Sight& sight, const JobLoad& load) {
         return "job " + load.id + " still runs " + std::to_string(outdated) +
                " allocations of older versions" + sight.job(load.id);
     }
-    if (job->type() == "batch" && !is_meant_to_fail(*job) &&
+    if (job->type() == "batch" && !keeps_failing(world, *job) &&
         complete + running + lost_cause < wanted) {
         return "job " + load.id + " completed " + std::to_string(complete) + " of " +
                std::to_string(wanted) + sight.job(load.id);

@@ -14,6 +14,7 @@
 #include "sim/model/tasks/job_rules.hpp"
 #include "sim/run/job_report.hpp"
 #include "sim/scenario/task_environment.hpp"
+#include "sim/world/nodes/failing_jobs.hpp"
 #include "sim/world/world.hpp"
 
 namespace drover::sim {
@@ -98,7 +99,7 @@ std::string unsettled(const World& world, const state::StateView& view,
     const WallTime now = world.wall(world.endpoint_of_node(node.number()));
     if (has_paused_task(row, now) || awaits_endless_prestart(node, row)) return {};
     const auto& tasks = group_named(*row.job, row.body.task_group())->tasks();
-    const bool comes_and_goes = is_meant_to_fail(*row.job) ||
+    const bool comes_and_goes = keeps_failing(world, *row.job) ||
                                 std::ranges::any_of(tasks, &schema::Task::has_schedule) ||
                                 std::ranges::any_of(tasks, blocks_start);
     if (comes_and_goes && grant(excused, excuse_named("between-runs"), now - next_run_of(row)))
@@ -126,12 +127,12 @@ std::string undone_obligation(const World& world, const model::Fleet& fleet,
                               model::JobRecords records, bool may_wait, JobRest::Excused& excused) {
     forget_failures_before_restarts(world, records);
     const bool is_blocked = has_blocked_evaluation(records);
-    const bool keeps_failing = std::ranges::any_of(
-        records.instances,
-        [](const model::Instance& one) { return one.is_wanted() && is_meant_to_fail(*one.job); });
+    const bool is_failing = std::ranges::any_of(records.instances, [&](const model::Instance& one) {
+        return one.is_wanted() && keeps_failing(world, *one.job);
+    });
     bool lacks_capacity = false;
     for (const model::Obligation& obligation : model::obligations_of(fleet, records)) {
-        if (keeps_failing && obligation.due > world.wall())
+        if (is_failing && obligation.due > world.wall())
             continue;  // there is always a next attempt
         if (obligation.fit.answer == model::Fit::yes)
             return "waits for the servers to " + obligation.action;
@@ -149,7 +150,7 @@ std::string undone_obligation(const World& world, const model::Fleet& fleet,
     for (const schema::DeploymentState& group : records.deployment->task_groups())
         deadline = std::max(deadline, WallTime{group.require_progress_by()});
     const Duration age = world.wall(world.leader()->number()) - deadline;
-    return keeps_failing && grant(excused, excuse_named("failing-rollout"), age)
+    return is_failing && grant(excused, excuse_named("failing-rollout"), age)
                ? ""
                : "has a deployment that does not end";
 }
@@ -181,11 +182,11 @@ bool JobRest::is_new_launch(const World& world, const state::StateView& view,
     // With unlimited rescheduling, each new allocation is the next attempt of the launch.
     std::uint64_t newest = 0;
     for (const auto& row : view.allocations_of(key)) {
-        if (is_meant_to_fail(*job)) newest = std::max(newest, row->body.create_index());
+        if (keeps_failing(world, *job)) newest = std::max(newest, row->body.create_index());
     }
     const Instant since = launches_.try_emplace({key, newest}, world.now()).first->second;
     // Launches that fail for ever pile up, so the old ones never rest together either.
-    if ((job->create_index() <= first_index_ && !is_meant_to_fail(*job)) ||
+    if ((job->create_index() <= first_index_ && !keeps_failing(world, *job)) ||
         world.now() - since > excuse_named("new-launch").bound)
         return false;
     excused_launches_[key] = since;
@@ -249,7 +250,7 @@ std::string JobRest::missing(const World& world, const state::StateView& view, b
 }
 
 bool JobRest::excuses_cleanup(const World& world, const state::AllocationRow& row) {
-    return row.client_status == state::ClientStatus::failed && is_meant_to_fail(*row.job) &&
+    return row.client_status == state::ClientStatus::failed && keeps_failing(world, *row.job) &&
            group_named(*row.job, row.body.task_group())->reschedule_policy().unlimited() &&
            grant(excused_, excuse_named("between-runs"), world.wall() - next_run_of(row));
 }

@@ -5,6 +5,7 @@
 #include "engine/state/view.hpp"
 #include "sim/checks/placement/stored_job.hpp"
 #include "sim/scenario/task_environment.hpp"
+#include "sim/world/nodes/failing_jobs.hpp"
 #include "sim/world/world.hpp"
 
 #include <algorithm>
@@ -40,7 +41,8 @@ bool is_periodic(const std::string& kind, const Scenario& scenario) {
 }
 
 // The scenario asks for tasks that end or restart again and again.
-bool is_restless(const Scenario& scenario, const schema::Job& job) {
+bool is_restless(const World& world, const schema::Job& job) {
+    const Scenario& scenario = world.scenario;
     const auto load = std::ranges::find(scenario.jobs, job.id(), &JobLoad::id);
     if (load == scenario.jobs.end() || load->is_imported || signals_periodically(*load))
         return true;
@@ -50,7 +52,7 @@ bool is_restless(const Scenario& scenario, const schema::Job& job) {
                 return true;
         }
     }
-    return job.type().ends_with("batch") || is_meant_to_fail(job) ||
+    return job.type().ends_with("batch") || keeps_failing(world, job) ||
            scenario.world.tasks.exit_chance.ppm > 0;
 }
 
@@ -93,8 +95,7 @@ bool IdleCheck::have_tasks_changed(const World& world) const {
 
 std::string IdleCheck::restarted_task(const World& world, const state::StateView& view) const {
     for (const auto& row : view.allocations()) {
-        if (row->body.modify_index() <= applied_ || is_restless(world.scenario, *row->job))
-            continue;
+        if (row->body.modify_index() <= applied_ || is_restless(world, *row->job)) continue;
         for (const schema::TaskState& task : row->body.task_states()) {
             if (task.restarts() > 0 && !row->server_terminal())
                 return "the restarts of " + std::string{row->body.name()};

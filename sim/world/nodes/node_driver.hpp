@@ -37,6 +37,9 @@ public:
     // `broken` change, and until the next one, the job's tasks that start here fail their checks.
     void change_templates(World& world, const std::string& job, Duration splay, ChangeMode mode,
                           bool broken = false);
+    [[nodiscard]] bool has_broken_templates(const std::string& job) const {
+        return broken_templates_.contains(job);
+    }
     // The container runtime does not answer for this long. Its tasks keep running.
     void restart_runtime(World& world, Duration away);
     [[nodiscard]] Instant runtime_back_at() const { return runtime_back_at_; }

@@ -6,9 +6,9 @@
 #include "engine/state/features.hpp"
 #include "engine/state/rules/group_index.hpp"
 #include "engine/views/diagnosis.hpp"
-#include "sim/scenario/task_environment.hpp"
 #include "sim/script/workloads/waits/interference.hpp"
 #include "sim/script/workloads/workload.hpp"
+#include "sim/world/nodes/failing_jobs.hpp"
 #include "sim/world/world.hpp"
 
 namespace drover::sim {
@@ -49,9 +49,9 @@ state::AllocationPtr failed_holder(const state::StateView& view, const schema::W
 }
 
 // The job fails for ever and is rescheduled without a limit, so one of its attempts always waits.
-bool recurs_for_ever(const state::StateView& view, const schema::Wait& wait) {
+bool recurs_for_ever(const World& world, const state::StateView& view, const schema::Wait& wait) {
     const state::AllocationPtr holder = failed_holder(view, wait);
-    return holder && is_meant_to_fail(*holder->job) &&
+    return holder && keeps_failing(world, *holder->job) &&
            state::indexed_group(holder->job, holder->body.task_group())
                ->reschedule_policy()
                .unlimited();
@@ -130,7 +130,7 @@ void WaitOperator::survey(World& world, Duration interval, Duration older_than) 
         if (known == earlier.end() && !retries && may_recur(view, wait)) continue;
         const Instant since = known == earlier.end() ? world.now() : known->second;
         first_seen_[wait.id()] = since;
-        if (since - chaos_seen_at_ >= aftermath_time && recurs_for_ever(view, wait))
+        if (since - chaos_seen_at_ >= aftermath_time && recurs_for_ever(world, view, wait))
             endless_.insert(wait.id());
         const auto has_same_job = [&](const auto& one) {
             return one.second.wait.job_id() == wait.job_id();
