@@ -110,6 +110,7 @@ struct StopOrder {
     Instant given_at = never;
     Window window;  // for the first task, without its own shutdown delay
     bool skips_delays{}, ends_poststop{}, may_fail{};
+    std::string_view event{};  // that gives the reason of a `sibling` order
 };
 
 struct Check {
@@ -163,8 +164,9 @@ struct Allocation {
     Instant received_at{}, prepared_at = never, first_start = never;
     // A restarted agent starts nothing before this, unless it learns that the allocation is wanted.
     Instant doubted_until = Instant::min();
-    Instant grace_until = Instant::min();  // of stop_on_client_after; no start is due before it
-    bool is_confirmed = true;              // the servers have listed it for the present agent
+    Instant grace_until = Instant::min();   // of stop_on_client_after; no start is due before it
+    Instant spared_until = Instant::min();  // a restarted agent's first grace period stops nothing
+    bool is_confirmed = true;               // the servers have listed it for the present agent
     bool resumes_checks{};
     std::uint64_t job_restart{}, used_restart_slot{};
     std::uint64_t job_restart_slot{};  // the latest slot that it held during a job's restart

@@ -117,11 +117,20 @@ void expect_reason_of_stop(const Allocation& allocation, Task& task) {
         is_poststop(*task.block))
         return;
     if (only->first == OrderKind::cut_off) task.expect_event("Killing");
-    // The reason is recorded with the order, so it may come before or after such a signal.
-    if (!task.events.empty() && task.events.back() == "Signaling") return;
     if (only->first == OrderKind::run_limit) task.expect_event("Max Run Duration Exceeded");
-    if (only->first == OrderKind::sibling)
-        task.expect_event("Leader Task Dead, Sibling Task Failed or Main Tasks Dead");
+    if (only->first == OrderKind::sibling) task.expect_event(only->second.event);
+}
+
+std::string_view event_of_ended_sibling(const Allocation& allocation) {
+    bool has_leader = false, has_failure = false;
+    for (const Task& task : allocation.tasks) {
+        if (!task.has_ended() || is_poststop(*task.block)) continue;
+        has_failure |= task.has_failed;
+        has_leader |= !task.has_failed && task.block->leader();
+    }
+    if (has_leader)
+        return has_failure ? "Leader Task Dead or Sibling Task Failed" : "Leader Task Dead";
+    return has_failure ? "Sibling Task Failed" : "Main Tasks Dead";
 }
 
 }  // namespace
@@ -216,14 +225,17 @@ void follow_silence(Allocation& allocation, const StepContext& context) {
     if (limit <= 0s || left > (returned_at == now ? 5s : 0s)) return;
     // A new allocation may arrive at the same instant as the response that ends the silence.
     const auto earlier = allocation.orders.find(OrderKind::cut_off);
-    const bool is_new = allocation.prepared_at == never &&
-                        (earlier == allocation.orders.end() || earlier->second.given_at == now);
+    const bool is_first = earlier == allocation.orders.end() || earlier->second.given_at == now;
+    const bool is_new = allocation.prepared_at == never && is_first;
     const bool is_due =
         !is_new && now - returned_at > 6s &&
         agent.silence_min - 1s > std::max<Duration>(limit, agent.heartbeat_ttl + 4s) &&
         !allocation.any_task(is_plugin);
+    // A contact within the grace period sets a new limit, which is at least 4 s away.
+    if (agent.started_at == now) allocation.spared_until = is_first ? now + 4s : now;
     StopOrder& order = give_order(allocation, OrderKind::cut_off, now,
-                                  {now, is_due ? after_group_delay(allocation, now) : never});
+                                  {std::max(now, allocation.spared_until),
+                                   is_due ? after_group_delay(allocation, now) : never});
     order.skips_delays = true;
     order.may_fail = is_batch(*allocation.job);
     if (returned_at == now) allocation.grace_until = now + 5s;
@@ -239,8 +251,10 @@ void follow_ended_tasks(Allocation& allocation, Instant now) {
         return task.has_work() && !is_sidecar(*task.block);
     };
     if (!allocation.any_task(&Task::has_work)) return;
-    if (allocation.any_task(ends_others) || !allocation.any_task(needs_sidecars))
+    if (!allocation.any_task(ends_others) && allocation.any_task(needs_sidecars)) return;
+    StopOrder& order =
         give_order(allocation, OrderKind::sibling, now, {now, after_group_delay(allocation, now)});
+    if (order.event.empty()) order.event = event_of_ended_sibling(allocation);
 }
 
 void follow_run_limit(Allocation& allocation) {

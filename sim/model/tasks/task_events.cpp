@@ -1,6 +1,7 @@
 #include "sim/model/tasks/task_events.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 namespace drover::sim::task_model {
 namespace {
@@ -62,11 +63,15 @@ bool shows_its_reasons(const schema::TaskEvent& event) {
 
 // Returns the latest of the task's expected events that the report lacks, or an empty text.
 std::string_view missing_event(const Task& task, const schema::TaskState& state) {
-    auto next = state.events().rbegin();
-    for (auto owed = task.events.rbegin(); owed != task.events.rend(); ++owed, ++next) {
+    // The reason of a stop or restart is recorded when that is decided, and an operator's signal
+    // may come before it is carried out. So signals have an order of their own.
+    auto next_signal = state.events().rbegin(), next_other = next_signal;
+    for (const std::string_view owed : task.events | std::views::reverse) {
+        auto& next = owed == "Signaling" ? next_signal : next_other;
         next = std::find_if(next, state.events().rend(),
-                            [&](const auto& one) { return is_named(*owed, one.type()); });
-        if (next == state.events().rend()) return state.events_size() < events_kept ? *owed : "";
+                            [&](const auto& one) { return is_named(owed, one.type()); });
+        if (next == state.events().rend()) return state.events_size() < events_kept ? owed : "";
+        ++next;
     }
     return {};
 }
