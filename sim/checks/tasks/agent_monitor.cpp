@@ -18,6 +18,10 @@ constexpr std::size_t tracked_allocations_max = 32;
 constexpr std::array<CheckName, task_model::rule_count> check_of_rule{
     "stop-cause", "task-stop", "task-restart", "task-start", "task-due", "health", "data"};
 
+bool is_write(const client::Effect& effect) {
+    return std::holds_alternative<client::WriteState>(effect);
+}
+
 // The trace gets the task events, which tell the agent's side, and the report the latest ones.
 void fail_allocation(World& world, CheckName check, const NodeProcess& node, const Uuid& id,
                      const std::string& text) {
@@ -62,6 +66,7 @@ void AgentMonitor::step_begins(World& world, const NodeProcess& node,
 
     inputs_.assign(inputs.begin(), inputs.end());
     list_ = nullptr;
+    has_contact_ = false;
     new_rows_.clear();
     task_model::Agent& agent = session_.agent;
     for (const client::Input& input : inputs_) {
@@ -126,12 +131,26 @@ void AgentMonitor::take_response(const NodeProcess& node, const client::Response
         if (session_.agent.clock_jumped_at != now_) memory_.contact_at = heartbeat->sent_at;
         session_.answered_at = now_;
         session_.agent.heartbeat_ttl = std::max(session_.agent.heartbeat_ttl, heartbeat->ttl);
+        has_contact_ = true;
+        if (!heartbeat->is_registration)
+            follow_catalog_epoch(input.response->node_written().catalog_epoch());
     }
     const schema::AllocationList* const list = session_.contact.list_in(input);
     if (list == nullptr) return;
     list_ = list;
     for (const schema::Allocation& row : list->allocations()) {
         if (!node.progress(state::to_uuid(row.id()))) new_rows_.push_back(&row);
+    }
+}
+
+// "The report is resent when a heartbeat response says that the servers may have dropped the
+// instances."
+void AgentMonitor::follow_catalog_epoch(std::uint64_t epoch) {
+    if (std::exchange(session_.catalog_epoch, epoch) == epoch) return;
+    for (auto& [id, tracked] : memory_.allocations) {
+        task_model::Allocation& allocation = tracked.allocation;
+        if (allocation.has_registered_services && !allocation.may_end(now_))
+            allocation.report_due = std::min(allocation.report_due, now_);
     }
 }
 
@@ -152,8 +171,10 @@ void AgentMonitor::judge_obligations(World& world, const NodeProcess& node) cons
 void AgentMonitor::stepped(World& world, const NodeProcess& node,
                            std::span<const client::Effect> effects) {
     for (const client::Effect& effect : effects) {
-        if (const auto* const request = std::get_if<client::SendRequest>(&effect))
+        if (const auto* const request = std::get_if<client::SendRequest>(&effect)) {
             session_.contact.sent(*request, now_);
+            judge_registration(world, node, *request->request);
+        }
         if (const auto* const write = std::get_if<client::WriteState>(&effect))
             judge_write(world, node, *write);
     }
@@ -175,6 +196,7 @@ void AgentMonitor::stepped(World& world, const NodeProcess& node,
 
     const AgentStep step{inputs_, effects, list_, node.fingerprinted()};
     session_.pacing.judge(world, node, step, now_);
+    session_.calls.judge(world, node, step, now_);
     session_.files.judge(world, node, step, now_, session_.contact.connected_since());
     task_model::StepContext context{now_, wall_, session_.agent};
     for (auto next = memory_.allocations.begin(); next != memory_.allocations.end();) {
@@ -196,6 +218,7 @@ void AgentMonitor::stepped(World& world, const NodeProcess& node,
     for (std::size_t rule = 0; rule < check_of_rule.size(); ++rule)
         world.judge(check_of_rule.at(rule), context.cases.at(rule));
 
+    judge_stored_contact(world, node, effects);
     follow_write(node, effects);
     if (world.now() - began_at_ > task_model::reaction_time / 4) {
         session_.agent.stalled_until = world.now(world.endpoint_of_node(node.number()));
@@ -220,15 +243,45 @@ void AgentMonitor::judge_write(World& world, const NodeProcess& node,
         world.fail("idle", node.name() + " writes the same records again and again");
 }
 
+// Servers that were started empty can refuse a node with tasks only if it names its cluster.
+void AgentMonitor::judge_registration(World& world, const NodeProcess& node,
+                                      const schema::Request& request) const {
+    if (!request.has_register_node()) return;
+    world.judge("ownership");
+    const auto goes_on = [&](const auto& entry) {
+        const task_model::Allocation& allocation = entry.second.allocation;
+        return !allocation.may_end(now_) && allocation.any_task(&task_model::Task::has_process);
+    };
+    if (!request.register_node().has_owner() && std::ranges::any_of(memory_.allocations, goes_on))
+        world.fail("ownership", node.name() + " runs tasks, and registers without its cluster");
+}
+
+// stop_on_client_after counts from the last contact, also after a restart of the agent. The agent
+// may ignore one answer, and an open write delays the next one.
+void AgentMonitor::judge_stored_contact(World& world, const NodeProcess& node,
+                                        std::span<const client::Effect> effects) {
+    constexpr int unstored_contacts_max = 3;
+    const auto needs_contact = [](const auto& entry) {
+        const task_model::Allocation& allocation = entry.second.allocation;
+        return task_model::stop_on_client_after(*allocation.group) > Duration{} &&
+               allocation.any_task(&task_model::Task::has_process);
+    };
+    if (!has_contact_ || session_.awaited_sync || session_.agent.is_disk_failing ||
+        std::ranges::none_of(memory_.allocations, needs_contact))
+        return;
+    world.judge("task-due");
+    session_.unstored_contacts =
+        std::ranges::any_of(effects, is_write) ? 0 : session_.unstored_contacts + 1;
+    if (session_.unstored_contacts > unstored_contacts_max)
+        world.fail("task-due", node.name() + " does not store its last contact with the servers");
+}
+
 void AgentMonitor::follow_write(const NodeProcess& node, std::span<const client::Effect> effects) {
     for (const client::Input& input : inputs_) {
         if (!std::holds_alternative<client::StateWritten>(input)) continue;
         written_ = std::exchange(writing_, {});
         session_.awaited_sync.reset();
     }
-    const auto is_write = [](const client::Effect& effect) {
-        return std::holds_alternative<client::WriteState>(effect);
-    };
     if (std::ranges::none_of(effects, is_write)) return;
     writing_ = memory_;
     session_.awaited_sync = node.disk.synced_writes() + 1;

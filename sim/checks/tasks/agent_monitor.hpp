@@ -3,6 +3,7 @@
 
 #include <span>
 
+#include "sim/checks/tasks/call_pacing.hpp"
 #include "sim/checks/tasks/file_retention.hpp"
 #include "sim/checks/tasks/request_pacing.hpp"
 #include "sim/checks/tasks/server_contact.hpp"
@@ -40,7 +41,10 @@ private:
         ServerContact contact{};
         Instant answered_at{};
         RequestPacing pacing{};
+        CallPacing calls{};
         FileRetention files{};
+        std::uint64_t catalog_epoch{};
+        int unstored_contacts{};  // in a row
         client::WriteState last_write{};
         int repeated_writes{};
         std::optional<std::uint64_t>
@@ -53,6 +57,11 @@ private:
     void take_response(const NodeProcess& node, const client::ResponseReceived& input);
     void judge_obligations(World& world, const NodeProcess& node) const;
     void judge_write(World& world, const NodeProcess& node, const client::WriteState& write);
+    void judge_registration(World& world, const NodeProcess& node,
+                            const schema::Request& request) const;
+    void judge_stored_contact(World& world, const NodeProcess& node,
+                              std::span<const client::Effect> effects);
+    void follow_catalog_epoch(std::uint64_t epoch);
     void follow_write(const NodeProcess& node, std::span<const client::Effect> effects);
 
     bool follows_every_job_;
@@ -63,6 +72,7 @@ private:
     // These describe the step in progress. The pointers lead into `inputs_`.
     Instant now_{}, began_at_{};
     WallTime wall_{};
+    bool has_contact_{};  // a heartbeat is answered
     std::vector<client::Input> inputs_;
     const schema::AllocationList* list_{};
     std::vector<const schema::Allocation*> new_rows_;

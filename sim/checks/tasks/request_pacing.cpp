@@ -107,6 +107,9 @@ const char* RequestPacing::sent(const client::SendRequest& effect, Instant now) 
     if (is_heartbeat(request)) heartbeat_due_ = task_model::never;
     if (request.has_update_allocations() && request.update_allocations().allocations().empty())
         return "sends an empty report";
+    if (request.body_case() == schema::Request::BODY_NOT_SET ||
+        (request.has_query() && request.query().kind_case() == schema::Query::KIND_NOT_SET))
+        return "sends an empty request";
     if (request.has_register_node()) reported_.clear();
     if (repeats_needlessly(request, now))
         return "repeats a report that the servers have acknowledged";

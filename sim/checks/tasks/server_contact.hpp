@@ -13,6 +13,7 @@ public:
     struct Heartbeat {
         Instant sent_at;
         Duration ttl;
+        bool is_registration{};
     };
 
     void sent(const client::SendRequest& effect, Instant now) {
@@ -56,7 +57,8 @@ public:
         const client::ResponseReceived& input) const {
         if (input.ticket != heartbeat_ || input.response->has_failure()) return std::nullopt;
         return Heartbeat{heartbeat_sent_at_,
-                         Duration{input.response->node_written().heartbeat_ttl_ns()}};
+                         Duration{input.response->node_written().heartbeat_ttl_ns()},
+                         is_registering_};
     }
 
     // Since then, nothing has kept the agent from sending a report.

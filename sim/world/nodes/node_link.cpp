@@ -23,6 +23,13 @@ std::optional<std::uint32_t> server_at(const World& world, const std::string& ad
     return std::nullopt;
 }
 
+// "The configured addresses always remain as a fallback."
+bool has_tried_all(const World& world, const std::set<std::string>& tried) {
+    return std::ranges::all_of(world.servers, [&](const ServerProcess& server) {
+        return tried.contains(first_address(server.number()));
+    });
+}
+
 }  // namespace
 
 server::RequestPtr signing_request() {
@@ -64,7 +71,14 @@ void NodeLink::abandon(World& world, Failover::RequestId id) {
     Failover::Effects effects;
     if (failover_) failover_->abandon(id, effects);
     carry_out(world, effects);
-    questions_.erase(id);
+    if (const auto question = questions_.extract(id))
+        require(world, question.mapped().server.empty(), "leaves an abandoned request open");
+}
+
+void NodeLink::require(World& world, bool holds, std::string_view violation) const {
+    world.judge("failover");
+    if (!holds)
+        world.fail("failover", ("node " + std::to_string(node_ + 1) + " ").append(violation));
 }
 
 // Connections are not simulated. The replies come last, because they step the node's engine.
@@ -72,26 +86,33 @@ void NodeLink::carry_out(World& world, const Failover::Effects& effects) {
     for (const Failover::Effect& effect : effects) {
         if (const auto* const attempt = std::get_if<Failover::Send>(&effect)) send(world, *attempt);
         if (const auto* const cancel = std::get_if<Failover::Cancel>(&effect)) {
-            if (const auto open = questions_.at(cancel->id).attempt)
-                world.requests.cancel(world, *open);
+            Question& question = questions_.at(cancel->id);
+            if (question.attempt) world.requests.cancel(world, *question.attempt);
+            question.server.clear();
         }
     }
     for (const Failover::Effect& effect : effects) {
         const auto* const reply = std::get_if<Failover::Reply>(&effect);
         if (reply == nullptr) continue;
-        if (auto question = questions_.extract(reply->id))
-            question.mapped().on_answer(world, Answer{reply->response, reply->never_sent});
+        const auto question = questions_.extract(reply->id);
+        if (!question) continue;
+        const Question& asked = question.mapped();
+        if (!reply->response && (asked.is_query || !asked.may_have_arrived))
+            require(world, has_tried_all(world, asked.tried),
+                    "gives a request up before it has tried every server");
+        asked.on_answer(world, Answer{reply->response, reply->never_sent});
     }
 }
 
 void NodeLink::send(World& world, const Failover::Send& attempt) {
     Question& question = questions_.at(attempt.id);
-    if (!attempt.request->has_query()) world.judge("failover");
+    question.is_query = attempt.request->has_query();
+    question.server = attempt.server;
     if (question.attempt) world.marks.add("node.failed_over");
-    if (std::exchange(question.may_have_arrived, true) && !attempt.request->has_query()) {
-        world.fail("failover", "node " + std::to_string(node_ + 1) + " sends a write to " +
-                                   attempt.server + " that another server may have received");
-    }
+    if (std::exchange(question.may_have_arrived, true) && !question.is_query)
+        require(world, false,
+                "sends a write to " + attempt.server + " that another server may have received");
+    require(world, question.tried.insert(attempt.server).second, "tries a server twice");
     const OnAnswer done = [node = node_, attempt](World& later, const Answer& answer) {
         later.nodes[node].when_awake(later, [attempt, answer](World& last, NodeProcess& same) {
             same.link.complete(last, attempt, answer);
@@ -110,6 +131,9 @@ void NodeLink::complete(World& world, const Failover::Send& attempt, const Answe
     const auto question = questions_.find(attempt.id);
     if (question == questions_.end() || !failover_) return;
     if (answer.never_sent) question->second.may_have_arrived = false;
+    const bool has_fallen_silent =
+        !answer.response && !answer.never_sent && question->second.server == attempt.server;
+    const Failover::RequestId first_new = next_id_;
     Failover::Effects effects;
     if (answer.response) {
         failover_->answered(attempt.id, attempt.server, with_volume_secrets(answer.response),
@@ -118,6 +142,13 @@ void NodeLink::complete(World& world, const Failover::Send& attempt, const Answe
         failover_->failed(attempt.id, attempt.server, "no answer", answer.never_sent, effects);
     }
     carry_out(world, effects);
+    if (!has_fallen_silent) return;
+    // Otherwise a blocking query would wait there for minutes.
+    for (const auto& [id, other] : questions_) {
+        if (id < first_new && other.is_query && other.server == attempt.server)
+            require(world, has_tried_all(world, other.tried),
+                    "leaves a query with a server that has failed");
+    }
 }
 
 }  // namespace drover::sim

@@ -5,6 +5,9 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
+#include <string>
+#include <string_view>
 
 #include "engine/client/node/failover.hpp"
 #include "sim/world/network/requests.hpp"
@@ -33,8 +36,12 @@ private:
         OnAnswer on_answer;
         std::optional<std::uint64_t> attempt{};  // its id in World::requests
         bool may_have_arrived{};
+        bool is_query{};
+        std::string server{};  // of the open attempt
+        std::set<std::string> tried{};
     };
 
+    void require(World& world, bool holds, std::string_view violation) const;
     void carry_out(World& world, const Failover::Effects& effects);
     void send(World& world, const Failover::Send& attempt);
     void complete(World& world, const Failover::Send& attempt, const Answer& answer);

@@ -14,16 +14,23 @@ using client::SetupStep;
 
 constexpr Duration local_step_max = std::chrono::milliseconds{1};
 
+// Returns the names of the identities that the task gets as a file or a variable.
+std::vector<std::string> identities_for(const schema::Task& task) {
+    std::vector<std::string> names;
+    const auto add = [&](const schema::WorkloadIdentity& identity) {
+        if (identity.env() || identity.file()) names.push_back(identity.name());
+    };
+    add(task.identity());
+    std::ranges::for_each(task.identities(), add);
+    return names;
+}
+
 std::string missing_step(const schema::Task& task, const std::set<SetupStep>& done) {
     if (!done.contains(SetupStep::attach)) return "a search for its earlier process";
     if (!task.artifacts().empty() && !done.contains(SetupStep::artifacts)) return "its artifacts";
     if (!task.volume_mounts().empty() && !done.contains(SetupStep::volumes)) return "its volumes";
     if (!task.secrets().empty() && !done.contains(SetupStep::templates)) return "its secrets";
-    const auto is_delivered = [](const auto& identity) {
-        return identity.env() || identity.file();
-    };
-    if ((is_delivered(task.identity()) || std::ranges::any_of(task.identities(), is_delivered)) &&
-        !done.contains(SetupStep::identities))
+    if (!identities_for(task).empty() && !done.contains(SetupStep::identities))
         return "its identities";
     if (task.has_vault() && !done.contains(SetupStep::tokens)) return "its tokens";
     if (!task.templates().empty() && !done.contains(SetupStep::templates)) return "its templates";
@@ -143,8 +150,10 @@ void NodeSetup::finish(World& world, const client::StartTask& effect) {
     std::string missing = missing_step(*effect.task, setup.done);
     if (effect.payload && !setup.done.contains(SetupStep::directory)) missing = "its payload";
     if (setup.running) missing = "the step that still runs";
-    for (const std::string& name : setup.identities) {
-        if (!node.identities.is_valid(world, key, name)) missing = "a valid identity " + name;
+    for (const std::string& name : identities_for(*effect.task)) {
+        if (std::ranges::count(setup.identities, name) == 0 ||
+            !node.identities.is_valid(world, key, name))
+            missing = "a valid identity " + name;
     }
     if (missing.empty()) return;
     world.fail("setup", "task " + key.task + " of allocation " + key.allocation.text() +
