@@ -42,6 +42,7 @@ constexpr Omission omission_table[]{
     {"rollout-changes", checks_of_rollouts, "changes of the state or of a job", too_large},
     {"due-jobs", "blocked due heartbeat rebalance", "polls of the cluster or of a job", too_large},
     {"waiting-jobs", "missing-work serving", "polls of a job", too_large},
+    {"unblocked-plans", "pacing", "plans of blocked evaluations", too_large},
     {"name-waits", "needless-wait", "listed allocations", too_large},
     {"agents", checks_of_agents, "nodes", too_large},
     {"tasks", checks_of_tasks, "new allocations",

@@ -23,7 +23,9 @@ void check_restore(World& world, const state::StateView& snapshot, std::uint64_t
             world.fail("restore", "the restored table " + std::string{table.name} + " " + fault);
     }
     // A node may hold a later state of an allocation, and takes only one that counts as newer.
-    const auto is_sent = [&](const auto& row) { return row->body.alloc_modify_index() == index; };
+    const auto is_sent = [&](const auto& row) {
+        return row->body.alloc_modify_index() == index && row->body.modify_index() == index;
+    };
     if (old->feature_level() >= state::reindexing_level &&
         !std::ranges::all_of(restored->allocations(), is_sent))
         world.fail("restore", "a restored allocation is not sent to its node");

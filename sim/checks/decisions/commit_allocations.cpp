@@ -95,6 +95,16 @@ void check_newer_decisions(const Commit& commit, const state::AllocationRow& was
                    now.body.name(), "gets an outdated deployment status from a plan");
 }
 
+void check_deployment_status(const Commit& commit, const state::AllocationRow& was,
+                             const state::AllocationRow& now) {
+    if (!commit.entry.has_change_deployment()) return;
+    const auto before = was.body.deployment_status(), after = now.body.deployment_status();
+    commit.require("records",
+                   before.SerializeAsString() == after.SerializeAsString() ||
+                       after.modify_index() == commit.after.applied_index(),
+                   now.body.name(), "gets another deployment status without a new index");
+}
+
 // The cluster may have changed since the plan was made.
 void check_arrivals(const Commit& commit, const std::vector<state::AllocationPtr>& arrivals) {
     const auto& reader = commit.world.part<ModelReader>();
@@ -158,6 +168,7 @@ void check_allocation_changes(const Commit& commit) {
         commit.require("records", !was->server_terminal() || now->server_terminal(), name,
                        "was stopped, and is to run again");
         check_order_to_leave(commit, was, now);
+        check_deployment_status(commit, *was, *now);
         check_newer_decisions(commit, *was, *now);
         check_reconnect(commit, was, now);
         if (was->body.surge_for() != now->body.surge_for()) check_takeover(commit, was, now);

@@ -145,6 +145,9 @@ private:
                 "keeps canaries after the promotion");
         require(group.auto_promote() || !commit_.is_automatic(),
                 "promotes itself without auto_promote");
+        require(std::ranges::any_of(commit_.after.waiting_evaluations_of(key_),
+                                    [](const auto& one) { return one->status() == "pending"; }),
+                "is promoted, but its job gets no evaluation");
     }
 
     // "It also fails at once if an unhealthy allocation has no reschedule attempt left."

@@ -142,6 +142,8 @@ void check_launch(const Commit& commit, const schema::Job& child) {
 
 void check_job_changes(const Commit& commit) {
     commit.for_each_change<state::Jobs>([&](const state::JobPtr& was, const state::JobPtr& now) {
+        if (!now && !was->parent_id().empty())
+            check_children(commit, {was->namespace_(), was->parent_id()});
         if (!now)
             return commit.require("records",
                                   commit.entry.deregister_job().purge() ||

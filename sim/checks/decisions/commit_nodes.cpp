@@ -98,6 +98,20 @@ void check_node_history(const Commit& commit, const schema::Node& was, const sch
             "changes without an event");
 }
 
+// These two indexes tell whether a node has reported its allocations since it was away.
+void check_absence(const Commit& commit, const schema::Node& was, const schema::Node& now) {
+    const auto is_away = [](const schema::Node& node) {
+        return node.status() == "down" || node.status() == "disconnected";
+    };
+    std::uint64_t missed_at = was.last_missed_heartbeat_index();
+    if (is_away(now) && !is_away(was)) missed_at = commit.after.applied_index();
+    if (now.status() == "ready" && was.status() != "ready") missed_at = 0;
+    commit.require("records",
+                   now.last_missed_heartbeat_index() == missed_at &&
+                       now.last_alloc_update_index() >= was.last_alloc_update_index(),
+                   now.name(), "forgets its missed heartbeat or its last report");
+}
+
 // The scheduler tests a constraint once for each class.
 void check_computed_class(const Commit& commit, const schema::Node& node) {
     const auto traits_of = [](const schema::Node& one) {
@@ -126,6 +140,7 @@ void check_node_changes(const Commit& commit) {
         if (now && commit.entry.has_register_node()) check_computed_class(commit, *now);
         if (!was || !now) return;
         check_node_history(commit, *was, *now);
+        check_absence(commit, *was, *now);
         if (commit.entry.has_change_node_drain()) return check_drain(commit, *was, *now);
         const std::string& eligibility = commit.entry.has_change_node_eligibility()
                                              ? commit.entry.change_node_eligibility().eligibility()

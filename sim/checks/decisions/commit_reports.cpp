@@ -17,6 +17,11 @@ bool has_same_states(const schema::Allocation& one, const schema::Allocation& ot
                               [](const auto& a, const auto& b) { return are_equal(a, b); });
 }
 
+bool has_its_times(const schema::TaskState& task) {
+    return (task.state() == "dead") == (task.finished_at() != 0) &&
+           (task.state() != "running" || task.started_at() != 0);
+}
+
 class AllocationWrite {
 public:
     AllocationWrite(const Commit& commit, const schema::Allocation& written)
@@ -44,6 +49,12 @@ public:
         require(now_->desired_status() == was_->desired_status() &&
                     now_->deployment_status().canary() == was_->deployment_status().canary(),
                 "takes the servers' fields from a report");
+        require(std::ranges::all_of(written_.task_states(), has_its_times) || lacks_record(),
+                "has a task whose state contradicts its times");
+        const schema::CheckResults& results = written_.check_results();
+        require(!written_.has_check_results() ||
+                    (results.since() != 0 && results.pass() == results.failing().empty()),
+                "does not say since when its checks pass, or which one fails");
         require(has_reported_checks(), "lacks the reported results of its checks");
         require(now_->modify_time() == (written_.modify_time() != 0 ? written_.modify_time()
                                                                     : commit_.entry.wall_ns()),
@@ -93,6 +104,13 @@ public:
     }
 
 private:
+    // The node cannot know when a task has ended if its record is gone or damaged.
+    [[nodiscard]] bool lacks_record() const {
+        return written_.client_status() == "lost" ||
+               commit_.world.node_with_id(state::to_uuid(now_->node_id()))
+                   .disk.has_damaged(state::to_uuid(now_->id()));
+    }
+
     // A restarted agent does not know since when the checks have passed, or whether they ever did.
     [[nodiscard]] bool has_reported_checks() const {
         if (!written_.has_check_results() || commit_.after.feature_level() < state::serving_level)

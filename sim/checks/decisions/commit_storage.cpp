@@ -114,6 +114,35 @@ void check_attachment(const Commit& commit, const schema::CsiAttachment& now) {
                    "volume " + now.volume_id(), "has a granted claim, but is not being attached");
 }
 
+// A node that is powered off uses no volume, so its ended allocations hold none.
+void check_fence(const Commit& commit, const schema::NodeFence& fence) {
+    const state::NodePtr node = commit.before.node(state::to_uuid(fence.node_id()));
+    if (fence.evidence() != schema::NodeFence::POWERED_OFF ||
+        (node && node->status() != "down" && node->status() != "disconnected"))
+        return;
+    const auto has_claim = [](const schema::CsiAttachment& one, schema::CsiClaim::State state) {
+        return std::ranges::count(one.claims(), state, &schema::CsiClaim::state) != 0;
+    };
+    for (const auto& was : commit.before.tables().of<state::CsiAttachments>().all()) {
+        if (was->node_id() != fence.node_id() || has_claim(*was, schema::CsiClaim::GRANTED))
+            continue;
+        const auto now = commit.after.find<state::CsiAttachments>(state::CsiAttachments::key(*was));
+        commit.require("volumes", !now || !has_claim(*now, schema::CsiClaim::ENDING),
+                       "volume " + was->volume_id(), "keeps a claim on a fenced node");
+    }
+}
+
+// A controller retries for 150 s, and the simulated plugins never comment on a validation.
+void check_csi_remarks(const Commit& commit, const schema::CsiOperation& was,
+                       const schema::CsiResult& result) {
+    const auto require = commit.rules_for("volumes", "a CSI request");
+    const Duration waited = commit.time() - WallTime{was.modify_time()};
+    require(!result.error().contains("unhealthy or busy") ||
+                waited + commit.clock_error() > std::chrono::minutes{1},
+            "gives up on its controller at once");
+    require(!result.warning().contains("has not confirmed"), "has a warning that no plugin gave");
+}
+
 bool has_healthy_plugin(const state::StateView& view, const std::string& node,
                         const std::string& plugin) {
     const auto row = view.find<state::CsiNodes>(state::to_uuid(node));
@@ -155,9 +184,13 @@ void check_storage_changes(const Commit& commit) {
         check_keyring(commit, commit.entry.change_root_key());
     if (commit.entry.change_root_key().has_remove())
         check_key_removal(commit, commit.entry.change_root_key());
-    commit.for_each_change<state::CsiOperations>([&](const auto&, const auto& now) {
-        if (now && now->has_result()) check_csi_result(commit, *now);
+    commit.for_each_change<state::CsiOperations>([&](const auto& was, const auto& now) {
+        if (!now || !now->has_result()) return;
+        check_csi_result(commit, *now);
+        if (was && !was->has_result()) check_csi_remarks(commit, *was, now->result());
     });
+    if (commit.entry.has_fence_node() && commit.refusal.empty())
+        check_fence(commit, commit.entry.fence_node());
     if (commit.entry.has_change_node_status() && commit.refusal.empty())
         check_volumes_of_node(commit, commit.entry.change_node_status());
     commit.for_each_change<state::CsiAttachments>([&](const auto&, const auto& now) {

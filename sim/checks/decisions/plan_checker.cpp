@@ -139,6 +139,7 @@ void PlanChecker::server_stepped(World& world, const ServerProcess& server,
         orders_.emplace(std::pair{server.number(), order->work}, *order);
         check_delay(world, *order);
         check_turn(world, server, *order);
+        unblocking_.planned(world, server, *order);
     }
 }
 

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "engine/schema/entry.pb.h"
+#include "sim/checks/decisions/unblocking.hpp"
 #include "sim/world/observer.hpp"
 
 namespace drover::sim {
@@ -39,6 +40,7 @@ private:
     std::set<std::string> begun_;                  // the IDs of evaluations
     std::map<std::uint64_t, Instant> applied_at_;  // when a single server reached each index
     std::map<raft::Term, std::vector<Instant>> gone_ahead_;  // of jobs with higher priority
+    UnblockingChecker unblocking_;
 };
 
 // Returns the plan's new and changed allocations, with its batches expanded.

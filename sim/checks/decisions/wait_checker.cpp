@@ -4,9 +4,11 @@
 #include <utility>
 
 #include "engine/schema/request.pb.h"
+#include "engine/state/rules/start_waits.hpp"
 #include "engine/views/diagnosis.hpp"
 #include "sim/checks/decisions/due_checker.hpp"
 #include "sim/checks/decisions/model_reader.hpp"
+#include "sim/model/jobs/failures.hpp"
 #include "sim/model/jobs/obligations.hpp"
 #include "sim/model/jobs/serving.hpp"
 #include "sim/model/placement/overlap.hpp"
@@ -93,6 +95,26 @@ bool was_unexplained_in_import(const World& world, const state::JobKey& job,
     return records.job && std::ranges::count(unexplained_work(view, records), work) != 0;
 }
 
+// A node shows this reason in a task event, and only an unreachable holder calls for a fence.
+void check_start_waits(World& world, const state::StateView& view, const state::JobKey& key) {
+    for (const state::AllocationPtr& row : view.allocations_of(key)) {
+        if (row->client_status != state::ClientStatus::pending) continue;
+        const auto wait = state::start_wait(view, *row);
+        const auto holder = wait ? view.allocation(state::to_uuid(wait->holder_id())) : nullptr;
+        if (!wait || wait->reason().contains("restored snapshot")) continue;
+        const state::NodePtr node = holder ? view.node(holder->node_id) : nullptr;
+        const bool is_away = !node || node->status() == "down" || node->status() == "disconnected";
+        world.judge("cause");
+        if (!holder || wait->holder_node_id() != holder->node_id.raw() ||
+            !wait->reason().contains(holder->body.node_name()) ||
+            wait->reason().contains("unreachable") !=
+                (is_away && model::disconnect_rules_of(world.part<ModelReader>().instance(holder))
+                                .stops_alone))
+            world.fail("cause", std::string{row->body.name()} +
+                                    " gives a wrong reason for its wait: " + wait->reason());
+    }
+}
+
 void check_serving(World& world, const state::StateView& view, const model::JobRecords& records) {
     // A stopped job desires no instance, so it is never down.
     if (records.job->stop()) return;
@@ -150,6 +172,7 @@ void WaitChecker::update_unexplained(World& world, const state::StateView& view)
             for (const std::string& work : unexplained_work(view, records))
                 unexplained_[key][work] = earlier[key][work];
             check_serving(world, view, records);
+            check_start_waits(world, view, key);
             return 50 + 30 * records.instances.size();
         });
     });

@@ -63,6 +63,19 @@ void check_planned_writers(World& world, const state::StateView& view,
         world.fail("volumes", "two writers are placed on volume " + volume.name());
 }
 
+// Every simulated node has both plugins, and these volumes name no pool and no constraint.
+void check_refusal(World& world, const Answer& answer) {
+    if (!answer.response || !answer.response->failure().message().contains("could not place"))
+        return;
+    const std::string& text = answer.response->failure().message();
+    world.judge("volumes");
+    if (world.omits("imported-volumes", world.scenario.cluster.state != nullptr)) return;
+    for (const char* const reason : {"is missing", "the pool is not", "the constraint",
+                                     "needs an upgrade", "status is ready"}) {
+        if (text.contains(reason)) world.fail("volumes", "a refusal has a false reason: " + text);
+    }
+}
+
 }  // namespace
 
 VolumeOperators::VolumeOperators(const Scenario& scenario, const Prng& root)
@@ -99,7 +112,7 @@ void VolumeOperators::act(World& world, Duration interval) {
     request->mutable_authentication()->mutable_vouched()->set_server(true);
     const auto server = static_cast<std::uint32_t>(prng_.below(world.servers.size()));
     world.requests.ask(world, std::nullopt, server, request, std::chrono::seconds{5},
-                       [](World&, const Answer&) {});
+                       check_refusal);
 }
 
 schema::Request VolumeOperators::draw_request(const state::StateView& view) {

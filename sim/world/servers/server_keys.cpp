@@ -23,6 +23,30 @@ Result<void> outcome_of_write(const Answer& answer) {
                 answer.response->failure().message());
 }
 
+control::KeyRules key_rules_of(const Scenario& scenario) {
+    const std::optional<Duration> age = scenario.cluster.knobs.key_rotation;
+    if (!age) return {};
+    return {.gc_interval = *age / 8, .gc_threshold = *age / 2, .rotation_threshold = *age};
+}
+
+// A key "stays until the rotation threshold and this time have passed since it became active".
+// The leader may have decided before its clock was set back.
+void check_key_times(World& world, const ServerProcess& leader,
+                     const schema::RootKeyChange& change) {
+    const auto key = leader.view().find<state::RootKeys>(
+        state::to_uuid(change.has_remove() ? change.remove() : change.activate()));
+    if (!key || (change.has_remove() && key->state() == "prepublished")) return;
+    const control::KeyRules rules = key_rules_of(world.scenario);
+    const Duration age = world.wall(leader.number()) -
+                         WallTime{std::max(key->create_time(), key->publish_time())} +
+                         world.hardware[leader.number()].clock.stepped_back();
+    world.judge("variables");
+    if (change.has_remove() && age < rules.rotation_threshold + rules.gc_threshold)
+        world.fail("variables", "a root key is removed before its time");
+    if (change.has_activate() && age < Duration{} && key->publish_time() >= key->create_time())
+        world.fail("variables", "a root key is activated before its time");
+}
+
 // The simulated cipher leaves the bytes as they are.
 Result<std::string> plain_text_of(const schema::SealedSecret& secret) { return secret.sealed(); }
 
@@ -55,9 +79,7 @@ void ServerKeys::start(World& world) {
     if (clients_of(world.scenario.clients, "variable-writer").empty() ||
         !world.servers[server_].release().empty())
         return;
-    control::KeyRules rules;
-    if (const auto age = world.scenario.cluster.knobs.key_rotation)
-        rules = {.gc_interval = *age / 8, .gc_threshold = *age / 2, .rotation_threshold = *age};
+    control::KeyRules rules = key_rules_of(world.scenario);
     if (has_key_file_) {
         rules.is_unprotected = [](const schema::RootKey& key) {
             return key.material() != wrapped_material;
@@ -72,6 +94,10 @@ void ServerKeys::step_rotator(World& world) {
     if (!rotator_ || server.paused(world.now())) return;
     std::vector<control::KeyEffect> effects;
     rotator_->step(world.now(server_), world.wall(server_), server.view(), server.leads(), effects);
+    for (const control::KeyEffect& effect : effects) {
+        if (const auto* const work = std::get_if<control::KeyWork>(&effect); work && work->request)
+            check_key_times(world, server, work->request->change_root_key());
+    }
     const std::optional<Instant> deadline = world.true_time(server_, rotator_->next_deadline());
     carry_out(world, effects);
     if (!deadline || (wake_at_ && *wake_at_ <= *deadline)) return;
