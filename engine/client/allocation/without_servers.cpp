@@ -45,12 +45,14 @@ void ServerWait::begin_grace(Instant limit, WallTime last_contact, TaskSet& task
 // An agent whose disk has failed reports an end without storing it, and a successor then starts. So
 // a restarted agent starts no task before the servers list the allocation, or a running task shows
 // that it has not ended. After the heartbeat timeout, the servers have given the node up anyway.
-// A stop under stop_on_client_after cannot wait that long: it must find an unconfirmed process.
+// With stop_on_client_after they may also have fenced it, so a start waits for the whole limit. A
+// stop cannot wait that long: it must find an unconfirmed process.
 void ServerWait::doubt_record(const Assignment& assignment, Instant now) {
     constexpr Duration heartbeat_timeout = std::chrono::seconds{30};
-    const bool must_stop_in_time =
-        !assignment.wants_run() && schema::stop_on_client_after(assignment.group());
-    doubt_end_ = after(now, must_stop_in_time ? restart_grace : heartbeat_timeout);
+    Duration wait = heartbeat_timeout;
+    if (const auto limit = schema::stop_on_client_after(assignment.group()))
+        wait = assignment.wants_run() ? std::max(wait, *limit) : restart_grace;
+    doubt_end_ = after(now, wait);
 }
 
 bool ServerWait::check_doubt(const TaskSet& tasks, Instant now) {

@@ -163,7 +163,8 @@ void agent_restarted(Allocation& allocation, Instant now) {
         allocation.any_task(must_prepare) && allocation.any_task(is_running_main);
     allocation.stage = goes_on_resetting ? Stage::resetting : Stage::prestart;
     for (Task& task : allocation.tasks) hand_over(task, now);
-    allocation.doubted_until = now + std::chrono::seconds{30};
+    allocation.doubted_until = later(
+        now, std::max<Duration>(std::chrono::seconds{30}, stop_on_client_after(*allocation.group)));
     allocation.report_due = never;
     allocation.has_registered_services = false;
     allocation.is_confirmed = false;
