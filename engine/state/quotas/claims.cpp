@@ -174,9 +174,12 @@ Vacancy vacancy_of(const Tables& tables, const JobPtr& job, const AllocationRow&
         return {.due_below = returns_to_node(view, *job, row) ? 1 : 0};
     if (role_of(row) == InstanceRole::canary)
         return {.due_below = awaits_canaries(view, *job, row) ? 1 : 0};
+    // A new version of a batch job forgets the failures of earlier ones.
+    const bool is_forgotten =
+        type_of(*job) == schema::JobType::batch && row.job->version() < job->version();
     return {.due_below = lowest_count_since(view, job, row),
             .decided_at = row.body.alloc_modify_index(),
-            .is_wanted = !row.server_terminal()};
+            .is_wanted = !row.server_terminal() && !is_forgotten};
 }
 
 bool is_due_by_revert(const StateView& view, const AllocationRow& row) {

@@ -36,7 +36,7 @@ struct Vacancy {
     // A replacement is due, and keeps the room while the group has fewer other instances than this.
     std::int64_t due_below{};
     std::uint64_t decided_at{};  // the index at which the servers last changed the allocation
-    bool is_wanted{};            // the servers have not stopped it, so a scale-down may choose it
+    bool is_wanted{};            // it is neither stopped nor forgotten, so a scale-down may keep it
 };
 // Room that was free may have been taken. So a replacement that has once ceased to be due never
 // keeps room again: it waits like new work. `job` is the current version, and may be null.

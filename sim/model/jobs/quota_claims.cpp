@@ -116,6 +116,9 @@ QuotaClaims quota_claims_of(const Fleet& fleet, const JobRecords& records) {
             }
             const Fate fate = fate_of(records, one);
             claim.holds_name = fate == Fate::stays;
+            claim.awaits_reschedule =
+                one.is_wanted() &&
+                (records.job->type() != "batch" || one.job->version() == records.job->version());
             if (fate == Fate::is_replaced)
                 claim.due_below = one.is_canary() ? (is_on_trial(records, one) ? 1 : 0)
                                                   : count_since(records, one);

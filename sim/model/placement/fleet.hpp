@@ -128,8 +128,9 @@ struct QuotaClaim {
     Instance one;
     std::array<std::int64_t, 2> amounts{};
     bool is_live{};
-    bool may_run{};     // it is not live, but has neither ended nor been given up
-    bool holds_name{};  // it has ended, and nothing takes its place
+    bool may_run{};            // it is not live, but has neither ended nor been given up
+    bool holds_name{};         // it has ended, and nothing takes its place
+    bool awaits_reschedule{};  // it is not stopped, nor batch work of an earlier version
     // Its replacement is due while the group has fewer other instances than this. 0 means never.
     std::int32_t due_below{};
 };

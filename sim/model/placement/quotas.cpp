@@ -132,11 +132,11 @@ std::vector<const QuotaClaim*> kept_room(const QuotaClaims& claims) {
         Count& count = groups[claim->one->task_group()];
         if (!is_due)
             ++(claim->is_live ? count.live : count.ended);
-        else if (claim->one.is_wanted())
+        else if (claim->awaits_reschedule)
             ++count.to_reschedule;
     }
     std::ranges::stable_sort(due, std::greater{}, [](const QuotaClaim* claim) {
-        const bool has_room = claim->may_run || claim->one.is_wanted();
+        const bool has_room = claim->may_run || claim->awaits_reschedule;
         return std::tuple{claim->due_below, claim->may_run, has_room,
                           has_room ? 0 : claim->one->alloc_modify_index()};
     });
