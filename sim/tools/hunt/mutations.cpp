@@ -236,6 +236,7 @@ private:
             taken.traits.insert(traits_.cluster.traits.begin(), traits_.cluster.traits.end());
             replace_text(hcl->value, job.id, taken.id);
             spec->erase("at");
+            spec->at("may_wait").value = "true";
             ours->children.push_back(std::move(item));
             const RoundTime time = any_time();
             return insert_some(donor_steps(job, taken), time);

@@ -41,6 +41,19 @@ void let_jobs_wait(Document& node) {
     std::ranges::for_each(node.children, let_jobs_wait);
 }
 
+// A further fault may bring back the wait that a step has ended.
+void add_wait_operator(Document& load, const Document& timeline) {
+    const auto ends_wait = [](const Document& step) { return step.text("do") == "end-wait"; };
+    const auto is_operator = [](const Document& item) {
+        const Document* const client = item.find("client");
+        return client != nullptr && client->text("kind") == "wait-operator";
+    };
+    if (load.kind == Document::Kind::list && std::ranges::any_of(timeline.children, ends_wait) &&
+        std::ranges::none_of(load.children, is_operator))
+        load.children.push_back(
+            Document::parse("{client: {kind: wait-operator, rate: 1/5s, older_than: 60s}}"));
+}
+
 }  // namespace
 
 std::vector<TimedDocument> movable_steps(const Document& scenario) {
@@ -70,7 +83,10 @@ Variant::Variant(Document text, const Scenario& scenario, Duration converge)
     std::erase_if(timeline.children, is_movable);
     for (const Document& step : timeline.children)
         last_fixed_round_ = std::max(last_fixed_round_, round_of(step));
-    if (Document* const load = document.find("load")) let_jobs_wait(*load);
+    if (Document* const load = document.find("load")) {
+        let_jobs_wait(*load);
+        add_wait_operator(*load, timeline);
+    }
     if (Document* const check = document.find("check")) {
         for (const char* const key : {"always", "sometimes", "eventually", "imported_tasks"})
             check->erase(key);
