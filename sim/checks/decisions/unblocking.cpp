@@ -40,7 +40,11 @@ bool has_other_reason(const state::StateView& view, const schema::Evaluation& ev
     const std::uint64_t changed_at =
         std::max({job.job_modify_index(), view.table_index(state::Table::settings),
                   view.table_index(state::Table::node_pools)});
-    return may_preempt || changed_at > evaluation.snapshot_index() || model::is_per_node(job) ||
+    const auto has_ended = [&](const state::AllocationPtr& row) {
+        return row->terminal() && row->body.modify_index() > evaluation.snapshot_index();
+    };
+    return may_preempt || std::ranges::any_of(view.allocations_of(state::key_of(job)), has_ended) ||
+           changed_at > evaluation.snapshot_index() || model::is_per_node(job) ||
            evaluation.triggered_by() == "max-plan-attempts" || !evaluation.quota_needs().empty() ||
            std::ranges::any_of(job.task_groups(), &schema::TaskGroup::volumes_size);
 }

@@ -171,10 +171,8 @@ void AgentMonitor::judge_obligations(World& world, const NodeProcess& node) cons
 void AgentMonitor::stepped(World& world, const NodeProcess& node,
                            std::span<const client::Effect> effects) {
     for (const client::Effect& effect : effects) {
-        if (const auto* const request = std::get_if<client::SendRequest>(&effect)) {
+        if (const auto* const request = std::get_if<client::SendRequest>(&effect))
             session_.contact.sent(*request, now_);
-            judge_registration(world, node, *request->request);
-        }
         if (const auto* const write = std::get_if<client::WriteState>(&effect))
             judge_write(world, node, *write);
     }
@@ -218,6 +216,10 @@ void AgentMonitor::stepped(World& world, const NodeProcess& node,
     for (std::size_t rule = 0; rule < check_of_rule.size(); ++rule)
         world.judge(check_of_rule.at(rule), context.cases.at(rule));
 
+    for (const client::Effect& effect : effects) {
+        if (const auto* const request = std::get_if<client::SendRequest>(&effect))
+            judge_registration(world, node, *request->request);
+    }
     judge_stored_contact(world, node, effects);
     follow_write(node, effects);
     if (world.now() - began_at_ > task_model::reaction_time / 4) {
