@@ -122,9 +122,9 @@ private:
         for (const QuotaClaim* const claim : kept_room(*claims->second)) {
             const Instance& one = claim->one;
             if (one->task_group() != group_.name() || claim->may_run || is_per_node(job_)) continue;
-            // Batch work that was taken away or lost runs again once it has a node, unless stopped
-            // work counts as done in its place.
-            if (job_.type() == "batch" && (one.is("complete") || one.is("lost"))) {
+            // Batch work that was taken away, lost or of an earlier version runs again once it has
+            // a node, unless stopped work counts as done in its place.
+            if (job_.type() == "batch" && (!one.is("failed") || !records_.is_current(one))) {
                 obligations.push_back({.action = "repeat " + one.text() + ", or free its quota",
                                        .fit = fits_anywhere(fleet_, {job_, group_, one->name()})});
             } else {
