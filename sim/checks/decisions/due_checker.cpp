@@ -164,7 +164,13 @@ model::JobRecords remembered_records(const World& world, const state::StateView&
     model::JobRecords records = reader.records(view, key);
     for (const state::AllocationPtr& row : world.part<FailureLog>().of(key)) {
         if (view.allocation(row->id) || !row->body.surge_for().empty()) continue;
-        const model::Instance one = reader.instance(row);
+        model::Instance one = reader.instance(row);
+        // A restore onto a shorter log has lowered the job's indexes since.
+        if (records.job && records.job->create_index() < one.job->create_index()) {
+            auto job = std::make_shared<schema::Job>(*one.job);
+            job->set_create_index(records.job->create_index());
+            one.job = std::move(job);
+        }
         if (one->desired_transition().force_reschedule()) {  // that grants an attempt
             SOMETIMES("checks.forced_reschedule_collected");
             continue;
