@@ -37,6 +37,7 @@ void check_host_volume(const Commit& commit, const schema::HostVolume* was,
     if (now.state() != "ready")
         return require(has_text(now.state_description()), "does not say why it is not ready");
     require(has_text(now.host_path()), "is ready without a path");
+    require(now.state_description().empty(), "is ready, but still says why it was not");
     if (now.is_registered()) return;
     require(now.capacity_bytes() >= now.requested_capacity_min_bytes(),
             "is smaller than requested");
