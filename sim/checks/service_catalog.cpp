@@ -11,7 +11,7 @@
 #include "engine/state/rules/catalog.hpp"
 #include "sim/checks/placement/stored_job.hpp"
 #include "sim/world/external/simulated_proxies.hpp"
-#include "sim/world/nodes/failing_jobs.hpp"
+#include "sim/world/failing_jobs.hpp"
 #include "sim/world/world.hpp"
 
 namespace drover::sim {

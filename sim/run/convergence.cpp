@@ -26,7 +26,7 @@
 #include "sim/script/workloads/rollouts.hpp"
 #include "sim/script/workloads/waits/wait_operator.hpp"
 #include "sim/script/workloads/workload.hpp"
-#include "sim/world/nodes/failing_jobs.hpp"
+#include "sim/world/failing_jobs.hpp"
 #include "sim/world/world.hpp"
 
 namespace drover::sim {

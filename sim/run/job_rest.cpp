@@ -14,7 +14,7 @@
 #include "sim/model/tasks/job_rules.hpp"
 #include "sim/run/job_report.hpp"
 #include "sim/scenario/task_environment.hpp"
-#include "sim/world/nodes/failing_jobs.hpp"
+#include "sim/world/failing_jobs.hpp"
 #include "sim/world/world.hpp"
 
 namespace drover::sim {

@@ -5,7 +5,7 @@
 #include "engine/state/view.hpp"
 #include "sim/checks/placement/stored_job.hpp"
 #include "sim/scenario/task_environment.hpp"
-#include "sim/world/nodes/failing_jobs.hpp"
+#include "sim/world/failing_jobs.hpp"
 #include "sim/world/world.hpp"
 
 #include <algorithm>

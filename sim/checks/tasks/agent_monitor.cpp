@@ -76,6 +76,8 @@ void AgentMonitor::step_begins(World& world, const NodeProcess& node,
             int& failures = agent.volume_failures[call->volume.raw()];
             failures = call->error.empty() ? 0 : failures + 1;
         }
+        if (std::holds_alternative<client::AbandonClusterAsked>(input))
+            memory_.has_abandoned_cluster = true;
         if (std::holds_alternative<client::StateWriteFailed>(input)) agent.is_disk_failing = true;
         if (std::holds_alternative<client::StateWritten>(input)) agent.is_disk_failing = false;
     }
@@ -248,7 +250,7 @@ void AgentMonitor::judge_write(World& world, const NodeProcess& node,
 // Servers that were started empty can refuse a node with tasks only if it names its cluster.
 void AgentMonitor::judge_registration(World& world, const NodeProcess& node,
                                       const schema::Request& request) const {
-    if (!request.has_register_node()) return;
+    if (!request.has_register_node() || memory_.has_abandoned_cluster) return;
     world.judge("ownership");
     const auto goes_on = [&](const auto& entry) {
         const task_model::Allocation& allocation = entry.second.allocation;

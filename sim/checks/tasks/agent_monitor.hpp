@@ -33,6 +33,7 @@ private:
         std::map<Uuid, Tracked> allocations;
         Instant contact_at{};  // forward steps of the wall clock move it back
         Duration wall_offset{};
+        bool has_abandoned_cluster{};
     };
     // This part ends with the agent's process.
     struct Session {

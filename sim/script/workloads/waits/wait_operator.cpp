@@ -8,7 +8,7 @@
 #include "engine/views/diagnosis.hpp"
 #include "sim/script/workloads/waits/interference.hpp"
 #include "sim/script/workloads/workload.hpp"
-#include "sim/world/nodes/failing_jobs.hpp"
+#include "sim/world/failing_jobs.hpp"
 #include "sim/world/world.hpp"
 
 namespace drover::sim {

@@ -1,4 +1,4 @@
-#include "sim/world/nodes/failing_jobs.hpp"
+#include "sim/world/failing_jobs.hpp"
 
 #include <algorithm>
 
