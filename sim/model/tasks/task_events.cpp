@@ -63,11 +63,12 @@ bool shows_its_reasons(const schema::TaskEvent& event) {
 
 // Returns the latest of the task's expected events that the report lacks, or an empty text.
 std::string_view missing_event(const Task& task, const schema::TaskState& state) {
-    // The reason of a stop or restart is recorded when that is decided, and an operator's signal
-    // may come before it is carried out. So signals have an order of their own.
-    auto next_signal = state.events().rbegin(), next_other = next_signal;
+    // The reason of a stop or restart is recorded when that is decided, and a signal or a script
+    // may come before it is carried out. So those have an order of their own.
+    auto next_action = state.events().rbegin(), next_other = next_action;
     for (const std::string_view owed : task.events | std::views::reverse) {
-        auto& next = owed == "Signaling" ? next_signal : next_other;
+        auto& next =
+            owed == "Signaling" || owed.starts_with("Task hook") ? next_action : next_other;
         next = std::find_if(next, state.events().rend(),
                             [&](const auto& one) { return is_named(owed, one.type()); });
         if (next == state.events().rend()) return state.events_size() < events_kept ? owed : "";
