@@ -99,6 +99,7 @@ void AgentMonitor::restart(World& world, const NodeProcess& node) {
         for (task_model::Task& task : tracked.allocation.tasks) {
             task.process.is_adopted =
                 world.part<ClusterImport>().is_adopted({id, task.name(), task.attempt});
+            tracked.allocation.was_adopted |= task.process.is_adopted;
         }
     }
 }
@@ -122,6 +123,10 @@ void AgentMonitor::follow_clock() {
     const Duration before = std::exchange(memory_.wall_offset, offset);
     if (before == Duration{} || offset == before) return;
     session_.agent.clock_jumped_at = now_;
+    for (auto& [id, tracked] : memory_.allocations) {
+        if (tracked.allocation.first_start != task_model::never)
+            tracked.allocation.clock_steps += std::chrono::abs(offset - before);
+    }
     if (offset - before >= std::chrono::seconds{1}) session_.pacing.clock_stepped_ahead();
     memory_.contact_at = saturating_sub(memory_.contact_at, std::max(offset - before, Duration{}));
 }

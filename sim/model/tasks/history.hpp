@@ -162,6 +162,9 @@ struct Allocation {
     Migration migration;
     std::string address;  // in its own network, as the present agent has learned it
     Instant received_at{}, prepared_at = never, first_start = never;
+    // Nomad stores only the date of that start, so a takeover counts steps of the clock as time.
+    Duration clock_steps{};  // since the start, forward and back
+    bool was_adopted{};
     // A restarted agent starts nothing before this, unless it learns that the allocation is wanted.
     Instant doubted_until = Instant::min();
     Instant grace_until = Instant::min();   // of stop_on_client_after; no start is due before it

@@ -261,9 +261,12 @@ void follow_run_limit(Allocation& allocation) {
     const Duration limit{allocation.group->max_run_duration()};
     if (limit <= 0s || !is_batch(*allocation.job)) return;
     const Instant end = later(allocation.first_start, limit);
-    allocation.orders[OrderKind::run_limit] = {.given_at = end,
-                                               .window = {end, after_group_delay(allocation, end)},
-                                               .ends_poststop = true};
+    const Duration error = allocation.was_adopted ? allocation.clock_steps : 0s;
+    const Instant earliest = saturating_sub(end, error);
+    allocation.orders[OrderKind::run_limit] = {
+        .given_at = earliest,
+        .window = {earliest, after_group_delay(allocation, later(end, error))},
+        .ends_poststop = true};
 }
 
 void judge_leaving(const Allocation& allocation, Task& task, StepContext& context) {

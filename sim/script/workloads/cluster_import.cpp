@@ -29,7 +29,11 @@ bool could_be_nomads(const StoredAllocation& stored) {
                task.pending_signals().empty() && task.pending_scripts().empty() &&
                (!task.has_first_start_ns() || task.attempt() <= 1);
     };
-    return stored.job && record.directory_built() && record.rolling_restart().ByteSizeLong() == 0 &&
+    // The record of an allocation is not written again only because its directory is built.
+    const bool has_directory =
+        record.directory_built() ||
+        std::ranges::any_of(stored.tasks, [](const auto& one) { return one.second.attempt() > 0; });
+    return stored.job && has_directory && record.rolling_restart().ByteSizeLong() == 0 &&
            !record.orphaned() && record.quarantine_reason().empty() &&
            record.allocation().allocated_resources().shared().volumes().empty() &&
            std::ranges::all_of(stored.tasks, is_plain);
@@ -117,6 +121,8 @@ void ClusterImport::rewrite_records(World& world, NodeProcess& node) {
     for (const auto& [key, value] : node.disk.records()) durable.emplace_back(key, *value);
     const auto stored = client::records::read(durable, node.id().raw());
     if (!stored || stored->empty) return;
+    if (!world.hardware[world.endpoint_of_node(node.number())].clock.is_exact())
+        node.tasks.note_wall_run_limits();
     migration::Adoption::Jobs shared;
     migration::Adoption adoption{node.id(), world.wall(), shared};
     adoption.await_release();
