@@ -29,6 +29,7 @@ public:
     void write(World& world, client::WriteState& effect);
     // The agent's process has ended.
     void stop() { unsynced_.clear(); }
+    [[nodiscard]] bool has_open_write() const { return !unsynced_.empty(); }
     [[nodiscard]] std::uint64_t synced_writes() const { return synced_writes_; }
 
     // Kills the agent if a crash is planned here. The plan says how many unsynced writes survive.

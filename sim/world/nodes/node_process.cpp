@@ -343,6 +343,9 @@ void NodeProcess::send_request(World& world, const client::SendRequest& effect) 
     auto known = known_with(*effect.request);
     // A restore may revive an allocation, and this report then registers its services again.
     if (known) confirmed_.not_ended.insert(known->not_ended.begin(), known->not_ended.end());
+    // A restarted agent says nothing of an allocation that has ended until that end is on disk.
+    if (known && !disk.has_open_write()) settled_incarnation_ = agent_incarnation();
+    if (settled_incarnation_ != agent_incarnation()) known.reset();
     // The next request has the rest of a batch that was cut.
     static const std::int64_t batch_max = client::Config{}.report_batch_max;
     if (ArmedSites::contain(FaultSite::report_cut) ||

@@ -172,6 +172,7 @@ private:
     std::vector<Uuid> crashes_;  // the host's crash log
     bool has_services_{};        // some job of the scenario
     Confirmed confirmed_;
+    std::uint64_t settled_incarnation_{};  // the latest agent to report with no write open
 };
 
 }  // namespace drover::sim
