@@ -128,6 +128,24 @@ std::optional<WallTime> progress_deadline(const schema::Deployment& deployment,
     return earliest;
 }
 
+// A step of an awaited drain or restart gives each unfinished group its own time again.
+Instant extended_deadline(const schema::Deployment& deployment, const RowsByGroup& rows,
+                          std::optional<Instant> step_at, Moment moment) {
+    if (!step_at) return moment.now;
+    Instant earliest = Instant::max();
+    for (const auto& group : deployment.task_groups()) {
+        if (group.require_progress_by() == 0 || is_done(group, rows)) continue;
+        const WallTime own{group.require_progress_by()};
+        const Duration allowed{group.progress_deadline()};
+        // A later date than this one comes from a clock that was ahead.
+        const bool is_ahead = own > moment.wall && own - moment.wall <= allowed;
+        earliest = std::min(earliest, std::max(saturating_add(*step_at, allowed),
+                                               is_ahead ? moment.now + (own - moment.wall)
+                                                        : moment.now));
+    }
+    return earliest;
+}
+
 struct Verdict {
     bool fails = false;
     bool roll_back = false;
@@ -397,8 +415,7 @@ std::vector<EntryPtr> Deployments::work(const state::StateView& applied, Moment 
 }
 
 // While a deployment waits for a drain or a restart, each step of these counts as its progress.
-void Deployments::note_awaited(const schema::Deployment& deployment, const Rows& users,
-                               Watch& watch, Instant now) {
+void Deployments::note_awaited(const Rows& users, Watch& watch, Instant now) {
     std::vector<std::string> awaited;
     for (const state::AllocationPtr& row : users) {
         awaited.emplace_back(row->body.name());
@@ -408,10 +425,7 @@ void Deployments::note_awaited(const schema::Deployment& deployment, const Rows&
     // An instance in a crash loop goes down and comes up for ever, which is no progress.
     if (!watch.awaited_steps.emplace(std::exchange(watch.awaited, awaited), awaited).second) return;
     SOMETIMES("control.deployment_awaits_budget");
-    for (const auto& group : deployment.task_groups()) {
-        const Instant until = saturating_add(now, Duration{group.progress_deadline()});
-        watch.extended_until = std::max(watch.extended_until, until);
-    }
+    watch.awaited_step_at = now;
 }
 
 // A deadline that a wrong clock has put far into the future passes once this leader has seen no
@@ -456,14 +470,16 @@ EntryPtr Deployments::examine(const schema::Deployment& deployment, Watch& watch
         const state::UpdateWaits waits = state::update_waits(view, job, deployment);
         if (std::exchange(watch.budget_use, waits.use) != waits.use || watch.budget_allowed_at == 0)
             watch.budget_allowed_at = waits.allowed_at;
-        note_awaited(deployment, waits.users, watch, moment.now);
+        note_awaited(waits.users, watch, moment.now);
     }
     Verdict verdict;
     if (const auto deadline = progress_deadline(deployment, groups); deadline && !paused) {
         if (const auto due = progress_due(deployment, *deadline, watch, moment)) {
             look_again(id, due);
-        } else if (watch.extended_until > moment.now) {
-            look_again(id, watch.extended_until);
+        } else if (const auto until =
+                       extended_deadline(deployment, groups, watch.awaited_step_at, moment);
+                   until > moment.now) {
+            look_again(id, until);
         } else if (const auto left = time_left_after_wait(view, deployment, rows, moment.wall)) {
             look_again(id, saturating_add(moment.now, *left));
         } else {

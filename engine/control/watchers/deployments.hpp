@@ -45,15 +45,13 @@ private:
         std::pair<WallTime, std::int64_t> progress{};  // its deadline and its healthy allocations
         Instant progress_seen{};                       // when these last changed
         std::vector<std::string> awaited;  // the instances whose drain or restart it waits for
-        Instant extended_until{};          // the progress deadline does not pass before this
+        std::optional<Instant> awaited_step_at;  // the latest step of those
         std::pair<std::uint64_t, std::int64_t> budget_use{};  // see state::UpdateWaits
         std::uint64_t budget_allowed_at{};                    // as of the last change of that use
         // The changes of `awaited` since the deployment's own last progress.
         std::set<std::pair<std::vector<std::string>, std::vector<std::string>>> awaited_steps;
     };
-    static void note_awaited(const schema::Deployment& deployment,
-                             const std::vector<state::AllocationPtr>& users, Watch& watch,
-                             Instant now);
+    static void note_awaited(const std::vector<state::AllocationPtr>& users, Watch& watch, Instant now);
     // None: the progress deadline has passed.
     [[nodiscard]] static std::optional<Instant> progress_due(const schema::Deployment& deployment,
                                                              WallTime deadline, Watch& watch,
