@@ -51,7 +51,8 @@ private:
         // The changes of `awaited` since the deployment's own last progress.
         std::set<std::pair<std::vector<std::string>, std::vector<std::string>>> awaited_steps;
     };
-    static void note_awaited(const std::vector<state::AllocationPtr>& users, Watch& watch, Instant now);
+    static void note_awaited(const std::vector<state::AllocationPtr>& users, Watch& watch,
+                             Instant now);
     // None: the progress deadline has passed.
     [[nodiscard]] static std::optional<Instant> progress_due(const schema::Deployment& deployment,
                                                              WallTime deadline, Watch& watch,
