@@ -137,10 +137,10 @@ Instant extended_deadline(const schema::Deployment& deployment, const RowsByGrou
         if (group.require_progress_by() == 0 || is_done(group, rows)) continue;
         const WallTime own{group.require_progress_by()};
         const Duration allowed{group.progress_deadline()};
-        // A later date than this one comes from a clock that was ahead.
-        const bool is_ahead = own > moment.wall && own - moment.wall <= allowed;
+        // A deadline that is further away than the group allows comes from a wrong clock.
+        const bool has_time = own > moment.wall && own - moment.wall <= allowed;
         earliest = std::min(earliest, std::max(saturating_add(*step_at, allowed),
-                                               is_ahead ? moment.now + (own - moment.wall)
+                                               has_time ? moment.now + (own - moment.wall)
                                                         : moment.now));
     }
     return earliest;

@@ -292,7 +292,7 @@ Result<Draft> draft_update_allocations(const DraftContext& context) {
         state::effective_level(context.view.feature_level()) >= state::reports_level;
     for (const auto& update : context.request.update_allocations().allocations()) {
         const state::AllocationPtr row = context.view.allocation(state::to_uuid(update.id()));
-        // Servers that were started empty must acknowledge no end, or the node deletes its files.
+        // Empty servers must not acknowledge an ended allocation: its node would delete the files.
         const Uuid reporter = state::to_uuid(update.node_id());
         if (!row && !update.node_id().empty() && !context.view.node(reporter))
             return tl::unexpected{check_reporter(context, reporter).error()};

@@ -174,7 +174,7 @@ Vacancy vacancy_of(const Tables& tables, const JobPtr& job, const AllocationRow&
         return {.due_below = returns_to_node(view, *job, row) ? 1 : 0};
     if (role_of(row) == InstanceRole::canary)
         return {.due_below = awaits_canaries(view, *job, row) ? 1 : 0};
-    // A new version of a batch job forgets the failures of earlier ones.
+    // The scheduler does not reschedule the failures of a batch job's earlier versions.
     const bool is_forgotten =
         type_of(*job) == schema::JobType::batch && row.job->version() < job->version();
     return {.due_below = lowest_count_since(view, job, row),

@@ -10,7 +10,7 @@ namespace {
 
 // The shortest back-off is that of a CSI call.
 constexpr Duration pause_min = std::chrono::milliseconds{100};
-// News from the servers may call for the same work just after a failure.
+// An update from the servers may request the same call just after it has failed.
 constexpr int hasty_retries_max = 3;
 
 std::string identity_subject(const client::TaskKey& key, const std::string& name) {
