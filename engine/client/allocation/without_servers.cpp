@@ -51,7 +51,7 @@ void ServerWait::doubt_record(const Assignment& assignment, Instant now) {
     constexpr Duration heartbeat_timeout = std::chrono::seconds{30};
     Duration wait = heartbeat_timeout;
     if (const auto limit = schema::stop_on_client_after(assignment.group()))
-        wait = assignment.wants_run() ? std::max(wait, *limit) : restart_grace;
+        wait = assignment.must_stop() ? restart_grace : std::max(wait, *limit);
     doubt_end_ = after(now, wait);
 }
 
