@@ -240,7 +240,7 @@ constexpr StepKind combination_table[]{
      "<@node>, for: <50..90>s|register-job, job: <@job><50%, in_place: true>|<@upset>>>"},
     {30, "disconnect", "register-job, job: <@job> + partition, target: <@node>, for: <55..200>s"},
     // A canary fails, moves or loses its place around its promotion.
-    {60, "canary,level 2",
+    {60, "canary",
      "register-job, job: <@job> / <exit-tasks, target: <@node>, code: 1|drain, target: <@node>, "
      "deadline: 0s, for: 9s|stop-allocations, target: <@node>|<@upset>> <+|/> promote, job: "
      "<@job>"},

@@ -35,14 +35,12 @@ public:
         focus_on("server", "<leader|" + numbered("server(", cluster.servers, ")") + ">");
         const std::string node = numbered("node(", cluster.nodes, ")");
         focus_on("node", "<node(1)|" + node + "|" + node + "|<nodes|node(rack=r1)>>");
-        // The oldest level refuses a drain, and the operator would retry it for ever.
-        draw.define("drain verb", cluster.traits.contains("level 2") ? "drain" : "make-ineligible");
         draw.define(
             "upset",
             "<crash, target: leader, restart: 2s|exit-tasks, target: <@node>, code: 1|restart-job, "
             "job: <@job>|fail-checks, target: <@node>, for: 40s|register-job, job: <@job><50%, "
-            "in_place: true>|scale-job, job: <@job>, count: <1|3>|<@drain verb>, target: <@node>, "
-            "for: <@time>|partition, target: <@node>, for: 60s>");
+            "in_place: true>|scale-job, job: <@job>, count: <1|3>|drain, target: <@node>, for: "
+            "<@time>|partition, target: <@node>, for: 60s>");
         draw.define("time", draw.text("<short|medium|medium|long>").insert(0, "<@") + ">");
         gap_max_ms_ = draw.number(2'000, 30'000);
         // Most first rounds wait for the cluster to form.

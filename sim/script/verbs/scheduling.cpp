@@ -31,10 +31,17 @@ Duration api_deadline(const Step& step) {
 }
 
 void drain_node(Invocation& call) {
+    const Step& step = call.step;
+    call.world.part<Drains>().wish(
+        call.world, call.number(),
+        {true, api_deadline(step), step[ignore_system_key], step.is_optional});
+    call.undo_later([node = call.number(), undo = DrainWish{.is_optional = step.is_optional}](
+                        World& later) { later.part<Drains>().wish(later, node, undo); });
+}
+
+void undrain_node(Invocation& call) {
     call.world.part<Drains>().wish(call.world, call.number(),
-                                   {true, api_deadline(call.step), call.step[ignore_system_key]});
-    call.undo_later(
-        [node = call.number()](World& later) { later.part<Drains>().wish(later, node, {}); });
+                                   {.is_optional = call.step.is_optional});
 }
 
 template <bool is_eligible>
@@ -164,8 +171,7 @@ constexpr Verb scheduling_rows[]{
                 {Trial::node, "drain, deadline: 0, for: 60s", 2}}},
     {.form = {"undrain", Actors::nodes, {"gap"}},
      .summary = "The drain is cancelled, or a drained node becomes eligible again",
-     .action =
-         [](Invocation& call) { call.world.part<Drains>().wish(call.world, call.number(), {}); },
+     .action = undrain_node,
      .real =
          [](Invocation& call, RealCluster& real) {
              real.enqueue(node_call(call, "/drain", {{"MarkEligible", true}}), "node.undrained");

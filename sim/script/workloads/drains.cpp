@@ -12,7 +12,13 @@ namespace {
 
 constexpr Duration patience = std::chrono::seconds{10};
 constexpr Duration retry = std::chrono::milliseconds{500};
-constexpr Duration registration_time = std::chrono::minutes{5};
+constexpr Duration refusal_time = std::chrono::minutes{5};
+
+// A node may still register, and an upgrade may still be finalized. But neither has to happen.
+bool may_be_final(const schema::Response& refusal, const DrainWish& wish) {
+    const auto code = static_cast<Errc>(refusal.failure().code());
+    return code == Errc::not_found || (code == Errc::unsupported && wish.is_optional);
+}
 
 }  // namespace
 
@@ -67,10 +73,8 @@ void Drains::answered(World& world, std::uint32_t node, std::uint64_t number,
         return;
     }
     if (answer.response) asked->second.error = answer.response->failure().message();
-    // A node may still register. One that was purged, or belongs to other servers, never does.
-    if (answer.response &&
-        static_cast<Errc>(answer.response->failure().code()) == Errc::not_found &&
-        ++asked->second.times_not_found * retry > registration_time) {
+    if (answer.response && may_be_final(*answer.response, asked->second.wish) &&
+        ++asked->second.refusals * retry > refusal_time) {
         asked_.erase(asked);
         return;
     }

@@ -18,6 +18,7 @@ struct DrainWish {
     bool drains{};
     Duration deadline{};  // as in the API: 0 is none, below 0 at once
     bool ignore_system{};
+    bool is_optional{};  // the operator gives it up at a feature level without drains
 };
 
 class Drains final : public Part {
@@ -34,7 +35,7 @@ private:
     struct Asked {
         DrainWish wish;
         std::uint64_t number{};
-        int times_not_found{};
+        int refusals{};
         std::string error{};  // of the latest response
     };
     void ask(World& world, std::uint32_t node, std::uint64_t number);
