@@ -119,10 +119,11 @@ std::string wrong_launch(const Commit& commit, const state::StateView& view,
     // An early launch is repeated at its correct time, with the next free second in its ID.
     const bool is_repetition = commit.world.part<CommitChecker>().was_launched_early(id_before());
     while (view.job(id_before())) --named;
-    // The schedule ignores a launch that a wrong clock has dated in the future. The time that the
-    // new launch has in its ID must still have come.
+    // The schedule ignores a launch that a wrong clock has dated in the future, up to and including
+    // that date. The time that the new launch has in its ID must still have come.
     const bool is_ignored =
-        WallTime{last->launch()} > commit.time() && commit.clock_error() > std::chrono::minutes{1};
+        WallTime{last->launch()} >= std::min(WallTime{} + named, commit.time()) &&
+        commit.clock_error() > std::chrono::minutes{1};
     if (is_repetition || is_ignored)
         return WallTime{} + named <= commit.time() ? "" : "is launched before its time";
     const auto due = model::launch_after(parent->periodic(), WallTime{last->launch()});
