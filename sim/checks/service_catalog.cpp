@@ -10,6 +10,7 @@
 #include "engine/state/features.hpp"
 #include "engine/state/rules/catalog.hpp"
 #include "sim/checks/placement/stored_job.hpp"
+#include "sim/model/placement/fleet.hpp"
 #include "sim/world/external/simulated_proxies.hpp"
 #include "sim/world/failing_jobs.hpp"
 #include "sim/world/world.hpp"
@@ -41,7 +42,7 @@ std::string why_outlived(const World& world, const state::StateView& view,
     const state::AllocationPtr row = view.allocation(id);
     if (!row || row->terminal()) return "its allocation has ended";
     const state::NodePtr node = view.node(row->node_id);
-    if (!node || node->status() == "down" || node->status() == "disconnected") {
+    if (!node || model::is_unreachable(node->status())) {
         return "its node is down or disconnected";
     }
     const NodeProcess::Confirmed& known = machine_of(world, instance).confirmed();

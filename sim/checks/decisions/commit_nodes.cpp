@@ -6,6 +6,7 @@
 #include "sim/checks/decisions/heartbeat_log.hpp"
 #include "sim/checks/decisions/model_reader.hpp"
 #include "sim/model/jobs/failures.hpp"
+#include "sim/model/placement/fleet.hpp"
 
 namespace drover::sim {
 namespace {
@@ -101,7 +102,7 @@ void check_node_history(const Commit& commit, const schema::Node& was, const sch
 // These two indexes tell whether a node has reported its allocations since it was away.
 void check_absence(const Commit& commit, const schema::Node& was, const schema::Node& now) {
     const auto is_away = [](const schema::Node& node) {
-        return node.status() == "down" || node.status() == "disconnected";
+        return model::is_unreachable(node.status());
     };
     std::uint64_t missed_at = was.last_missed_heartbeat_index();
     if (is_away(now) && !is_away(was)) missed_at = commit.after.applied_index();

@@ -2,6 +2,7 @@
 #include "engine/state/rows.hpp"
 #include "sim/checks/decisions/commit.hpp"
 #include "sim/model/access/messages.hpp"
+#include "sim/model/placement/fleet.hpp"
 #include "sim/world/external/csi_messages.hpp"
 
 namespace drover::sim {
@@ -97,7 +98,7 @@ void check_csi_result(const Commit& commit, const schema::CsiOperation& operatio
 
 // A host volume is available only while its node is.
 void check_volumes_of_node(const Commit& commit, const schema::NodeStatusChange& change) {
-    const bool is_away = change.status() == "down" || change.status() == "disconnected";
+    const bool is_away = model::is_unreachable(change.status());
     for (const auto& volume : commit.after.tables().of<state::HostVolumes>().all()) {
         ++commit.rows_read;
         if (volume->node_id() != change.node_id()) continue;
@@ -119,7 +120,7 @@ void check_attachment(const Commit& commit, const schema::CsiAttachment& now) {
 void check_fence(const Commit& commit, const schema::NodeFence& fence) {
     const state::NodePtr node = commit.before.node(state::to_uuid(fence.node_id()));
     if (fence.evidence() != schema::NodeFence::POWERED_OFF ||
-        (node && node->status() != "down" && node->status() != "disconnected"))
+        (node && !model::is_unreachable(node->status())))
         return;
     const auto has_claim = [](const schema::CsiAttachment& one, schema::CsiClaim::State state) {
         return std::ranges::count(one.claims(), state, &schema::CsiClaim::state) != 0;

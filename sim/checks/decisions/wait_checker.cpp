@@ -11,6 +11,7 @@
 #include "sim/model/jobs/failures.hpp"
 #include "sim/model/jobs/obligations.hpp"
 #include "sim/model/jobs/serving.hpp"
+#include "sim/model/placement/fleet.hpp"
 #include "sim/model/placement/overlap.hpp"
 #include "sim/scenario/import/imported_state.hpp"
 #include "sim/world/world.hpp"
@@ -103,7 +104,7 @@ void check_start_waits(World& world, const state::StateView& view, const state::
         const auto holder = wait ? view.allocation(state::to_uuid(wait->holder_id())) : nullptr;
         if (!wait || wait->reason().contains("restored snapshot")) continue;
         const state::NodePtr node = holder ? view.node(holder->node_id) : nullptr;
-        const bool is_away = !node || node->status() == "down" || node->status() == "disconnected";
+        const bool is_away = !node || model::is_unreachable(node->status());
         world.judge("cause");
         if (!holder || wait->holder_node_id() != holder->node_id.raw() ||
             !wait->reason().contains(holder->body.node_name()) ||

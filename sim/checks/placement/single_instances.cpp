@@ -7,6 +7,7 @@
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/node.pb.h"
 #include "engine/schema/request.pb.h"
+#include "sim/model/placement/fleet.hpp"
 #include "sim/model/placement/overlap.hpp"
 #include "sim/world/releases/releases.hpp"
 #include "sim/world/world.hpp"
@@ -158,7 +159,7 @@ void SingleInstances::server_stepped(World& world, const ServerProcess& server,
         [&](const Uuid& id, const state::NodeFacts*, const state::NodeFacts* now) {
             const std::string_view status =
                 now != nullptr ? std::string_view{now->node->status()} : "down";
-            if (status == "down" || status == "disconnected") note_absence(world, view, id);
+            if (model::is_unreachable(status)) note_absence(world, view, id);
         });
     nodes_ = frozen.node_facts();
 }

@@ -15,6 +15,7 @@
 #include "engine/state/features.hpp"
 #include "sim/checks/placement/stored_job.hpp"
 #include "sim/model/jobs/serving.hpp"
+#include "sim/model/placement/fleet.hpp"
 #include "sim/world/world.hpp"
 
 namespace drover::sim {
@@ -143,8 +144,7 @@ private:
         const bool is_unlisted =
             schema::has_native_services(*group_named(*after.job, group_.name())) &&
             !change_.before.listed.contains(before.id);
-        const std::string& status = change_.view.node(after.node_id)->status();
-        const bool is_away = status == "down" || status == "disconnected";
+        const bool is_away = model::is_unreachable(change_.view.node(after.node_id)->status());
         return is_unlisted || is_away || change_.before.failing.contains(before.id) ||
                has_stopped_serving(before) || has_waiting_task(before) || has_waiting_task(after) ||
                may_be_newly_reported_down(before, after);

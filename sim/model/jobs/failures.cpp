@@ -86,7 +86,7 @@ std::optional<WallTime> lost_from(const Fleet& fleet, const Instance& one) {
     const DisconnectRules rules = disconnect_rules_of(one);
     const bool replaces = rules.replaces || is_per_node(*one.job);
     const bool has_limit = rules.lost_after > Duration{};
-    if (status == "down" || status == "disconnected") {
+    if (is_unreachable(status)) {
         if (one.is("pending") || (replaces && (status == "down" || !has_limit))) return at_once;
     }
     const auto since = away_since(one);

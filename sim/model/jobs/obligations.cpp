@@ -32,7 +32,7 @@ std::optional<Obligation> obligation_to_stop(const Fleet& fleet, const JobRecord
     }
     const Host* const host = fleet.host_of(one);
     const std::string status = host != nullptr ? host->node->status() : "down";
-    const bool is_away = status == "down" || status == "disconnected";
+    const bool is_away = is_unreachable(status);
     if (is_away && one.is("running"))
         return Obligation{"mark " + one.text() + " as unknown or lost"};
     // A system job's allocation has no replacement, so it follows its node's status.

@@ -17,8 +17,7 @@ bool has_yet_to_end(const Fleet& fleet, const Instance& one) {
     if (disconnect_rules_of(one).stops_alone && !one->desired_transition().fenced() && !is_over)
         return true;
     const Host* const host = fleet.host_of(one);
-    return !one.is("lost") && host != nullptr && host->node->status() != "down" &&
-           host->node->status() != "disconnected";
+    return !one.is("lost") && host != nullptr && !is_unreachable(host->node->status());
 }
 
 bool is_under_way(const schema::Deployment& deployment) {

@@ -9,8 +9,7 @@ namespace drover::sim::model {
 
 bool still_serves(const Fleet& fleet, const Instance& one) {
     const Host* const host = fleet.host_of(one);
-    if (host == nullptr || host->node->status() == "down" || host->node->status() == "disconnected")
-        return false;
+    if (host == nullptr || is_unreachable(host->node->status())) return false;
     return one.is_live() && !one.is("unknown") && !one.must_migrate() &&
            (one->deployment_status().has_healthy() ? one.is_healthy() : one.is("running"));
 }

@@ -31,6 +31,9 @@ using Shared = std::shared_ptr<const Message>;
     return job.type().starts_with("sys");
 }
 [[nodiscard]] bool takes_work(const schema::Node& node);
+[[nodiscard]] inline bool is_unreachable(std::string_view node_status) {
+    return node_status == "down" || node_status == "disconnected";
+}
 
 // An allocation with its own version of the job.
 struct Instance {

@@ -180,8 +180,7 @@ void note_stop(Fleet& fleet, const std::string& allocation_id, bool is_lost) {
         const Host* const host = fleet.host_of(claim.one);
         claim.is_live = false;
         claim.holds_name = true;  // an earlier vacancy must not take its place
-        claim.may_run = !is_lost && host != nullptr && host->node->status() != "down" &&
-                        host->node->status() != "disconnected";
+        claim.may_run = !is_lost && host != nullptr && !is_unreachable(host->node->status());
         const Shared<schema::Job> version = claim.one.job;
         return set_claims(fleet, *version, std::move(claims));
     }
