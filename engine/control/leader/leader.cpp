@@ -126,7 +126,8 @@ void Leader::applied(std::uint64_t index, const schema::Entry& entry,
     if (std::exchange(is_held_, state::is_held(after)) && !is_held_) await_nodes(after, moment.now);
     lanes_.applied(request);
     expiring_.erase(request);
-    if (result.outcome == state::Applied::done) {
+    const bool is_done = result.outcome == state::Applied::done;
+    if (is_done) {
         deployments_.applied(request);
         drainer_.applied(request);
     } else {
@@ -153,13 +154,13 @@ void Leader::applied(std::uint64_t index, const schema::Entry& entry,
                              heartbeats_.latest_expiry(moment.now));
     }
     fences_.changed(entry, result.changes, moment.now);
-    observe_capacity(index, entry, result.changes, after, moment);
+    if (is_done) observe_capacity(index, entry, result.changes, after, moment);
     enqueue(blocked_.take_woken(after), moment);
     deployments_.changed(result.changes);
     drainer_.changed(result.changes, moment.now);
     surges_.changed(result.changes, after, moment.now);
     if (entry.has_change_rebalance()) rebalancer_.wake(after, moment.now);
-    periodic_.changed(entry, result.changes, after, moment);
+    if (is_done) periodic_.changed(entry, result.changes, after, moment);
 }
 
 void Leader::observe_evaluation(const EvaluationPtr& evaluation, const state::StateView& view,
