@@ -81,10 +81,13 @@ bool lacks_replacement(const state::StateView& view, const state::AllocationRow&
     return !is_replaced;
 }
 
-// A rolling restart stops at an allocation that stays broken. A job file's policies may allow that.
+// A rolling restart stops at an allocation that stays broken. A job file's policies may allow that,
+// and a failed deployment replaces none of its failures.
 bool halts_rolling_restart(const World& world, const state::StateView& view,
                            const schema::Job& job) {
-    if (!world.scenario.has_job_files) return false;
+    const auto deployment = view.latest_deployment(state::key_of(job));
+    const bool has_failed = deployment && deployment->status() == "failed";
+    if (!world.scenario.has_job_files && !has_failed) return false;
     for (const auto& row : view.allocations_of(state::key_of(job))) {
         if (lacks_replacement(view, *row)) return true;
         if (row->server_terminal()) continue;
