@@ -78,14 +78,16 @@ std::string nodes_ready(const World& world, const state::StateView& view) {
 }
 
 // What one node owes each group of a system job: one running allocation, of this version; of a
-// sysbatch job: one that has ended or still runs.
+// sysbatch job: one that has ended or still runs. A failure waits for the job's next evaluation.
 std::string node_serves(const state::StateView& view, const schema::Job& job,
                         const schema::Node& node, std::optional<std::uint64_t> version) {
     const auto rows = view.allocations_on(state::to_uuid(node.id()));
     for (const auto& group : job.task_groups()) {
         std::int32_t running = 0, ended = 0;
+        state::AllocationPtr newest;
         for (const auto& row : rows) {
             if (row->body.job_id() != job.id() || row->body.task_group() != group.name()) continue;
+            if (!newest || row->body.create_index() > newest->body.create_index()) newest = row;
             if (row->client_terminal()) ++ended;
             const bool current =
                 job.type() == "sysbatch" || !version || row->body.job_version() == *version;
@@ -93,6 +95,9 @@ std::string node_serves(const state::StateView& view, const schema::Job& job,
             if (!row->terminal() && runs && current) ++running;
         }
         if (running == group.count() || (job.type() == "sysbatch" && ended > 0)) continue;
+        if (newest && newest->client_status == state::ClientStatus::failed &&
+            newest->body.job_version() == job.version())
+            continue;
         return "job " + job.id() + " runs " + std::to_string(running) + " times on node " +
                state::to_uuid(node.id()).text() + ", where it ended " + std::to_string(ended);
     }
