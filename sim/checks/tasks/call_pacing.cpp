@@ -44,6 +44,11 @@ void CallPacing::take(const client::Input& input, Instant now) {
     std::visit(Match{[&](const client::IdentityFetchFailed& one) {
                          ended(identity_subject(one.key, one.name), true, now);
                      },
+                     // An operator's request does not wait for the back-off.
+                     [&](const client::NodeIdentityAsked&) {
+                         const auto failure = failures_.find(identity_subject({}, ""));
+                         if (failure != failures_.end()) failure->second.hasty_retries = 0;
+                     },
                      [&](const client::VolumePluginEnded& one) {
                          ended(volume_subject(one.volume), !one.error.empty(), now);
                      },
