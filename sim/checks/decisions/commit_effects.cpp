@@ -58,8 +58,24 @@ bool has_effect_on_node(const Commit& commit) {
            promised::are_equal(node->node_resources(), sent.node_resources());
 }
 
+// A restart marks each running allocation of its groups, and a cancellation leaves no mark.
+bool has_effect_on_allocations(const Commit& commit, const schema::JobRestart& restart) {
+    for (const auto& row : commit.after.allocations_of({restart.namespace_(), restart.job_id()})) {
+        ++commit.rows_read;
+        const bool is_named = restart.groups().empty() ||
+                              std::ranges::contains(restart.groups(), row->body.task_group());
+        const bool is_marked = row->body.job_restart() == commit.after.applied_index();
+        const bool runs = !row->terminal() && row->client_status == state::ClientStatus::running;
+        if (is_marked && (!is_named || row->terminal())) return false;
+        if (is_named && (restart.cancel() ? row->body.job_restart() != 0 : runs && !is_marked))
+            return false;
+    }
+    return true;
+}
+
 bool has_effect_on_job(const Commit& commit) {
     const schema::Entry& entry = commit.entry;
+    if (entry.has_restart_job()) return has_effect_on_allocations(commit, entry.restart_job());
     if (const auto& change = entry.change_job_stability(); entry.has_change_job_stability()) {
         const auto job =
             commit.after.job_version({change.namespace_(), change.job_id()}, change.version());
@@ -96,6 +112,11 @@ bool has_effect_on_cluster(const Commit& commit) {
         return is_stored_or_removed<state::Quotas>(commit, change.quota(), change.remove());
     if (entry.has_change_feature_level())
         return commit.after.feature_level() == entry.change_feature_level().level();
+    if (const auto& note = entry.note_departure(); entry.has_note_departure()) {
+        const auto server = commit.after.find<state::Servers>(note.raft_id());
+        return server && server->departure() == note.departure() &&
+               server->departed_at_ns() == entry.wall_ns();
+    }
     if (!entry.has_register_server()) return true;
     const schema::ServerInfo& sent = entry.register_server().server();
     const auto stored = commit.after.find<state::Servers>(sent.raft_id());

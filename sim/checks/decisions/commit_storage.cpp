@@ -8,6 +8,8 @@
 namespace drover::sim {
 namespace {
 
+constexpr std::size_t csi_requests_max = 256;
+
 void check_keyring(const Commit& commit, const schema::RootKeyChange& change) {
     const auto require_state = [&](const std::string& id, const std::string& wanted) {
         const auto key = commit.after.find<state::RootKeys>(state::to_uuid(id));
@@ -96,6 +98,14 @@ void check_csi_result(const Commit& commit, const schema::CsiOperation& operatio
                 "differs from the plugin's response");
 }
 
+// The command that has started a request reads its result from the state.
+void check_csi_retention(const Commit& commit, const schema::CsiOperation& removed) {
+    const Duration age = commit.time() - WallTime{removed.modify_time()};
+    const std::size_t stored = commit.before.tables().of<state::CsiOperations>().size();
+    commit.require("volumes", age >= std::chrono::minutes{1} || stored > csi_requests_max,
+                   "the result of a CSI request", "is removed within a minute");
+}
+
 // A host volume is available only while its node is.
 void check_volumes_of_node(const Commit& commit, const schema::NodeStatusChange& change) {
     const bool is_away = model::is_unreachable(change.status());
@@ -181,12 +191,12 @@ void check_mount_timeout(const Commit& commit, const state::AllocationRow& row) 
 }  // namespace
 
 void check_storage_changes(const Commit& commit) {
-    constexpr std::size_t waiting_requests_max = 256;
     if (commit.entry.has_change_root_key() && commit.refusal.empty())
         check_keyring(commit, commit.entry.change_root_key());
     if (commit.entry.change_root_key().has_remove())
         check_key_removal(commit, commit.entry.change_root_key());
     commit.for_each_change<state::CsiOperations>([&](const auto& was, const auto& now) {
+        if (!now && was->has_result()) check_csi_retention(commit, *was);
         if (!now || !now->has_result()) return;
         check_csi_result(commit, *now);
         if (was && !was->has_result()) check_csi_remarks(commit, *was, now->result());
@@ -208,10 +218,9 @@ void check_storage_changes(const Commit& commit) {
         if (now) check_host_volume(commit, was.get(), *now);
     });
     if (commit.entry.has_change_csi() && commit.refusal.contains("requests are waiting")) {
-        commit.require(
-            "volumes",
-            commit.before.tables().of<state::CsiOperations>().size() >= waiting_requests_max,
-            "a CSI request", "is refused below the limit");
+        commit.require("volumes",
+                       commit.before.tables().of<state::CsiOperations>().size() >= csi_requests_max,
+                       "a CSI request", "is refused below the limit");
     }
 }
 
