@@ -221,6 +221,11 @@ constexpr StepKind combination_table[]{
      "<30%fail-checks, target: nodes, for: <5..40>s + >drain, target: <@holder>, for: "
      "<200..6000>ms<30% + kill, target: leader, restart: 2s><30% / drain, target: <@holder>, for: "
      "9s>"},
+    // A rebalance moves by surges, which may fail.
+    {60, "surge,service,current",
+     "drain, target: <@holder>, for: 10s = rebalance, goal: empty<50% + fail-checks, target: "
+     "nodes, "
+     "for: <5..60>s><30% / <@upset>>"},
     // A new leader inherits the moves of a rebalance.
     {50, "service,current,!pinned",
      "drain, target: <@holder>, for: 10s ~ rebalance, goal: empty <+|+|/> <kill|stop>, target: "
