@@ -6,6 +6,7 @@
 #include "engine/schema/job.pb.h"
 #include "sim/checks/decisions/commit.hpp"
 #include "sim/model/access/messages.hpp"
+#include "sim/model/placement/fleet.hpp"
 
 namespace drover::sim {
 namespace {
@@ -63,10 +64,25 @@ void require_evaluation(const Commit& commit, const state::AllocationRow& row, c
                    row.body.name(), cause + std::string{", but its job gets no evaluation"});
 }
 
+// A node stays disconnected for the longest lost_after of its allocations. Only a system job's
+// allocation ends with that status.
+void require_disconnect_timeout(const Commit& commit, const state::AllocationRow& row) {
+    const auto& group = *model::find_group(*row.job, row.body.task_group());
+    if (group.disconnect().lost_after() <= 0 || model::is_per_node(*row.job)) return;
+    const auto is_delayed = [](const auto& one) { return one->wait_until() != 0; };
+    commit.require(
+        "records",
+        std::ranges::any_of(commit.after.waiting_evaluations_of(state::job_of(row)), is_delayed),
+        row.body.name(), "is unknown, but no evaluation waits for its lost_after");
+}
+
 void check_work_is_evaluated(const Commit& commit) {
     commit.for_each_change<state::Allocations>([&](const auto& was, const auto& now) {
         if (!was || !now || was->server_terminal()) return;
         if (now->body.desired_status() == "evict") require_evaluation(commit, *now, "is preempted");
+        if (now->client_status == state::ClientStatus::unknown && !now->server_terminal() &&
+            was->client_status != now->client_status)
+            require_disconnect_timeout(commit, *now);
         const auto before = was->body.desired_transition(), after = now->body.desired_transition();
         if ((after.migrate() && !before.migrate()) || (after.reschedule() && !before.reschedule()))
             require_evaluation(commit, *now, "is to be replaced");
