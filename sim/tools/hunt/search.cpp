@@ -16,6 +16,8 @@ constexpr std::size_t draws_per_run = 12, mutations_per_run = 4;
 // Mutations of a few early draws would all be alike.
 constexpr std::size_t entries_before_mutations = 20;
 constexpr double fading = 0.8;
+// In features per second. A file that finds nothing keeps this share, however cheap its runs are.
+constexpr double yield_min = 0.2;
 // A drawn job has short timers. A real one may back off for an hour, and then start a rollout.
 constexpr Duration real_jobs_converge = 3h;
 
@@ -68,7 +70,7 @@ std::size_t Search::choose_source() {
     for (const Source& source : sources_) {
         if (source.started == 0) return weights.size();
         const double seconds = std::max(source.seconds, 0.05);
-        weights.push_back((source.found + 1) / (seconds * seconds));
+        weights.push_back((source.found / seconds + yield_min) / seconds);
     }
     return choose_by_weight(weights, prng_);
 }

@@ -112,6 +112,31 @@ TEST(HuntMutations, KeepWrittenStepsAndDropWrittenConditions) {
     EXPECT_GT(distinct.size(), 20U);
 }
 
+TEST(HuntMutations, GetAnOperatorOnlyIfAStepEndsAWait) {
+    const auto has_operator = [](const std::string& text) {
+        Prng prng{1};
+        return mutate({parent_from(text)}, prng).yaml().contains("wait-operator");
+    };
+    constexpr std::string_view hold = "hold-cluster, for: 2s";
+    std::string ended = hunted_shop;
+    ended.replace(ended.find(hold), hold.size(), "end-wait");
+    EXPECT_TRUE(has_operator(ended));
+    EXPECT_FALSE(has_operator(hunted_shop));
+}
+
+TEST(HuntMutations, LetADonorsJobWait) {
+    const Parent parent = parent_from(hunted_shop);
+    Prng prng{1};
+    std::size_t taken = 0;
+    for (int i = 0; i < 60; ++i) {
+        const auto scenario = read_scenario(mutate({parent, &parent}, prng).yaml(), "hunted.yaml");
+        if (!scenario) continue;
+        taken += scenario->jobs.size() - 1;
+        EXPECT_TRUE(std::ranges::all_of(scenario->jobs, &JobLoad::may_wait));
+    }
+    EXPECT_GT(taken, 0U);
+}
+
 TEST(HuntMutations, AddNoFaultThatCouldLoseTheRequestThatEndsAHold) {
     const Parent parent = parent_from(R"(format: sim/1
 name: held
@@ -153,6 +178,21 @@ TEST(HuntNovelty, PrefersUnseenWordsAndCheapOnes) {
     }
     EXPECT_GT(novelty.worth(words("watcher")), 2 * novelty.worth(words("tenant")));
     EXPECT_GT(novelty.worth(words("operator")), novelty.worth(words("watcher")));
+}
+
+TEST(HuntSearch, GivesLittleTimeToACheapFileThatFindsNothing) {
+    const std::vector<ScenarioFile> files{hunted_file(hunted_shop), hunted_file(hunted_shop)};
+    constexpr std::array<Duration, 2> costs{50ms, 1s};
+    std::array<Duration, 2> spent{};
+    Search search{files, 1};
+    for (Feature next_feature = 0; spent[1] < 30s;) {
+        const Candidate next = search.next();
+        Features features;
+        if (next.source == 1) features = {{++next_feature, {}}, {++next_feature, {}}};
+        search.record(next, costs.at(next.source), std::move(features));
+        spent.at(next.source) += costs.at(next.source);
+    }
+    EXPECT_LT(spent[0], 10s);
 }
 
 TEST(HuntSearch, MutatesAFileAndReachesMoreThanItsSeeds) {
