@@ -18,6 +18,9 @@ const raft::Message* raft_message_in(const server::Effect& effect) {
     return sent == nullptr ? nullptr : std::get_if<raft::Message>(&sent->message);
 }
 
+// A server that halts sends nothing more, even if a pause has left its heartbeats overdue.
+bool is_halt(const server::Effect& effect) { return std::holds_alternative<server::Halt>(effect); }
+
 bool asks_for_vote(const raft::Message& message) {
     const auto* const vote = std::get_if<raft::MsgVote>(&message.body);
     return vote != nullptr ? !vote->transfer : has_body<raft::MsgPreVote>(message);
@@ -84,7 +87,8 @@ void ElectionTiming::server_stepped(World& world, const ServerProcess& server,
                                  ? resignation_fault(member->second, *after)
                                  : follower_fault(member->second, *after, effects);
     remember_step(member->second, *after, effects);
-    if (fault.empty()) fault = silence_fault(member->second, *after);
+    if (fault.empty() && !std::ranges::any_of(effects, is_halt))
+        fault = silence_fault(member->second, *after);
     world.judge("protocol");
     if (!fault.empty())
         world.fail("protocol",
