@@ -122,7 +122,8 @@ void AllocationRunner::remove(Turn& turn) {
     if (is_removed()) return;
     removal_ = Removal::requested;
     server_wait_.end_doubt();
-    shutdown_.request_now({.includes_poststop = true}, turn.now);
+    // The servers have forgotten it, so no command could end a delay.
+    shutdown_.request_now({.includes_poststop = true, .skips_delays = true}, turn.now);
 }
 
 void AllocationRunner::on(const GroundPrepared& news, Turn& turn) {
