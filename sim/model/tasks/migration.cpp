@@ -1,7 +1,6 @@
 #include "sim/model/tasks/migration.hpp"
 
 #include "engine/base/result.hpp"
-#include "sim/model/placement/fleet.hpp"
 
 namespace drover::sim::task_model {
 
@@ -17,7 +16,7 @@ void source_looked_up(Allocation& allocation, const schema::Response& response) 
     const schema::Allocation& source = response.allocation();
     const std::string &status = source.client_status(), &node = response.node().status();
     if (static_cast<Errc>(response.failure().code()) == Errc::not_found || status == "lost" ||
-        status == "unknown" || model::is_unreachable(node) ||
+        status == "unknown" || node == "down" || node == "disconnected" ||
         source.node_id() == allocation.row->node_id())
         migration.is_over = true;
     const auto is_dead = [](const schema::TaskState& task) { return task.state() == "dead"; };
