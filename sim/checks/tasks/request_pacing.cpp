@@ -20,6 +20,16 @@ bool is_heartbeat(const schema::Request& request) {
     return request.has_update_node_status() || request.has_register_node();
 }
 
+// A predecessor on another node ends without a new index for this node's allocations.
+bool changes_waits(const schema::Request& request, const schema::Response& response) {
+    const auto& now = response.allocations().waits();
+    return std::ranges::any_of(request.query().node_work().waits(), [&](const auto& was) {
+        return std::ranges::none_of(now, [&](const schema::StartWait& one) {
+            return one.allocation_id() == was.allocation_id() && one.holder_id() == was.holder_id();
+        });
+    });
+}
+
 }  // namespace
 
 void RequestPacing::judge(World& world, const NodeProcess& node, const AgentStep& step,
@@ -75,7 +85,7 @@ void RequestPacing::ended(client::Ticket ticket, const schema::Response* respons
         } else if (stream.request->has_query()) {
             const bool is_same =
                 std::exchange(stream.index, response->index()) == response->index();
-            stream.next_gap = is_same ? poll_gap : 0s;
+            stream.next_gap = is_same && !changes_waits(*stream.request, *response) ? poll_gap : 0s;
         } else {
             stream.next_gap = stream.request->has_update_node_status() ? ttl / 4 : 0s;
         }
