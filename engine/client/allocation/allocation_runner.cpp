@@ -122,7 +122,7 @@ void AllocationRunner::remove(Turn& turn) {
     if (is_removed()) return;
     removal_ = Removal::requested;
     server_wait_.end_doubt();
-    // The servers have forgotten it, so no command could end a delay.
+    // No command can name a collected allocation, so nobody could end its shutdown delay.
     shutdown_.request_now({.includes_poststop = true, .skips_delays = true}, turn.now);
 }
 

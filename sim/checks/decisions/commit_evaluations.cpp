@@ -64,8 +64,8 @@ void require_evaluation(const Commit& commit, const state::AllocationRow& row, c
                    row.body.name(), cause + std::string{", but its job gets no evaluation"});
 }
 
-// A node stays disconnected for the longest lost_after of its allocations. Only a system job's
-// allocation ends with that status.
+// An unknown allocation needs a delayed evaluation, because its node stays disconnected for the
+// longest lost_after of all its allocations. A system job's allocation is lost with its node.
 void require_disconnect_timeout(const Commit& commit, const state::AllocationRow& row) {
     const auto& group = *model::find_group(*row.job, row.body.task_group());
     if (group.disconnect().lost_after() <= 0 || model::is_per_node(*row.job)) return;

@@ -224,8 +224,7 @@ constexpr StepKind combination_table[]{
     // A rebalance moves by surges, which may fail.
     {60, "surge,service,current",
      "drain, target: <@holder>, for: 10s = rebalance, goal: empty<50% + fail-checks, target: "
-     "nodes, "
-     "for: <5..60>s><30% / <@upset>>"},
+     "nodes, for: <5..60>s><30% / <@upset>>"},
     // A new leader inherits the moves of a rebalance.
     {50, "service,current,!pinned",
      "drain, target: <@holder>, for: 10s ~ rebalance, goal: empty <+|+|/> <kill|stop>, target: "

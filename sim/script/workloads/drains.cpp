@@ -14,10 +14,10 @@ constexpr Duration patience = std::chrono::seconds{10};
 constexpr Duration retry = std::chrono::milliseconds{500};
 constexpr Duration refusal_time = std::chrono::minutes{5};
 
-// A node may still register, and an upgrade may still be finalized. But neither has to happen.
-bool may_be_final(const schema::Response& refusal, const DrainWish& wish) {
+// These refusals end only if the node registers or an upgrade is finalized, which may never happen.
+bool may_be_permanent(const schema::Response& refusal, bool is_optional) {
     const auto code = static_cast<Errc>(refusal.failure().code());
-    return code == Errc::not_found || (code == Errc::unsupported && wish.is_optional);
+    return code == Errc::not_found || (code == Errc::unsupported && is_optional);
 }
 
 }  // namespace
@@ -73,7 +73,7 @@ void Drains::answered(World& world, std::uint32_t node, std::uint64_t number,
         return;
     }
     if (answer.response) asked->second.error = answer.response->failure().message();
-    if (answer.response && may_be_final(*answer.response, asked->second.wish) &&
+    if (answer.response && may_be_permanent(*answer.response, asked->second.wish.is_optional) &&
         ++asked->second.refusals * retry > refusal_time) {
         asked_.erase(asked);
         return;
