@@ -63,7 +63,7 @@ bool has_effect_on_allocations(const Commit& commit, const schema::JobRestart& r
     for (const auto& row : commit.after.allocations_of({restart.namespace_(), restart.job_id()})) {
         ++commit.rows_read;
         const bool is_named = restart.groups().empty() ||
-                              std::ranges::contains(restart.groups(), row->body.task_group());
+                              std::ranges::count(restart.groups(), row->body.task_group()) != 0;
         const bool is_marked = row->body.job_restart() == commit.after.applied_index();
         const bool runs = !row->terminal() && row->client_status == state::ClientStatus::running;
         if (is_marked && (!is_named || row->terminal())) return false;
