@@ -56,7 +56,7 @@ def conditions(code: str) -> Iterator[tuple[int, int]]:
         end = end_of(code, start)
         if code[start - 1] == "(" and code[end] == ";":  # the condition follows a declaration
             start, end = end + 1, end_of(code, end + 1)
-        if not re.search(r" =\s", code[start:end]):
+        if not re.search(r" =\s|SOMETIMES", code[start:end]):  # the switch repeats the text, and a probe must be unique
             yield start, end
 
 
