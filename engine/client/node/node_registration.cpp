@@ -200,7 +200,8 @@ bool NodeRegistration::on(const ResponseReceived& news, Post& post, Turn& turn) 
     const auto& status = response.node_written().status();
     ready_ = status.empty() || status == "ready";
     // Once per time to live: a node that waits for something else must not ask in circles.
-    reports_wanted_ = !ready_ && !std::exchange(hurried_, false);
+    const bool was_hurried = std::exchange(hurried_, false);
+    reports_wanted_ = !ready_ && !was_hurried;
     ttl_ = std::max(Duration{response.node_written().heartbeat_ttl_ns()}, least_ttl);
     // A little early, so that the heartbeats of a fleet that started together drift apart.
     phase_ = Resting{after(last_success_, ttl_ - turn.prng.between(Duration{}, ttl_ / 16))};
