@@ -18,7 +18,8 @@ constexpr std::string_view checks_of_waits = "blocked due heartbeat missing-work
 constexpr std::string_view checks_of_tasks =
     "data health stop-cause task-due task-restart task-start task-stop";
 constexpr std::string_view checks_of_agents =
-    "collection data health idle pacing stop-cause task-due task-restart task-start task-stop";
+    "collection data health idle pacing registration stop-cause task-due task-restart task-start "
+    "task-stop";
 
 constexpr std::string_view too_large =
     "The cluster is too large to judge all, so what the scenario touches goes first.";
@@ -43,6 +44,7 @@ constexpr Omission omission_table[]{
     {"due-jobs", "blocked due heartbeat rebalance", "polls of the cluster or of a job", too_large},
     {"waiting-jobs", "missing-work serving", "polls of a job", too_large},
     {"unblocked-plans", "pacing", "plans of blocked evaluations", too_large},
+    {"committed-plans", "records", "committed plans", too_large},
     {"name-waits", "needless-wait", "listed allocations", too_large},
     {"agents", checks_of_agents, "nodes", too_large},
     {"tasks", checks_of_tasks, "new allocations",

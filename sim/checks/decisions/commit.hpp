@@ -8,6 +8,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "engine/schema/entry.pb.h"
 #include "engine/state/view.hpp"
@@ -24,6 +25,17 @@ namespace drover::sim {
                  std::chrono::abs(world.wall(machine) - world.wall());
     return error;
 }
+
+[[nodiscard]] inline bool lacks_namespace(const state::StateView& view, const std::string& name) {
+    return name != "default" && !view.find<state::Namespaces>(name);
+}
+
+// A reason for which the servers may refuse an entry.
+struct Objection {
+    std::string_view words;  // that the refusal then contains
+    bool holds{};
+    bool is_binding{true};  // otherwise the entry may also take effect
+};
 
 struct Commit {
     World& world;
@@ -68,6 +80,18 @@ struct Commit {
             require(check, holds, subject, violation);
         };
     }
+    // The entry must be refused if a binding objection holds, and a refusal must name a true one.
+    void require_refusal(CheckName check, std::string_view subject,
+                         const std::vector<Objection>& objections) const {
+        bool is_explained = refusal.empty();
+        for (const auto& [words, holds, is_binding] : objections) {
+            is_explained = is_explained || (holds && refusal.contains(words));
+            require(check, !holds || !is_binding || !refusal.empty(), subject,
+                    "is not refused with \"" + std::string{words} + "\"");
+        }
+        require(check, is_explained, subject,
+                "is refused for a false reason: " + std::string{refusal});
+    }
     // Calls `visit` with the row before and after the entry. One of them may be null.
     template <class Kind, class Visit>
     void for_each_change(Visit visit) const {
@@ -91,7 +115,10 @@ void check_evaluation_changes(const Commit& commit);
 void check_fields(const Commit& commit, const google::protobuf::Message* was,
                   const google::protobuf::Message& now);
 void check_effects(const Commit& commit);
-void check_storage_changes(const Commit& commit);
+void check_root_keys(const Commit& commit);
+void check_host_volumes(const Commit& commit);
+void check_csi_requests(const Commit& commit);
+void check_csi_claims(const Commit& commit);
 void check_records(const Commit& commit);
 void check_watches(const Commit& commit);
 void check_collection(const Commit& commit);

@@ -7,6 +7,7 @@
 #include "sim/checks/decisions/model_reader.hpp"
 #include "sim/checks/decisions/plan_checker.hpp"
 #include "sim/checks/placement/summaries.hpp"
+#include "sim/model/access/messages.hpp"
 #include "sim/model/jobs/failures.hpp"
 #include "sim/model/jobs/obligations.hpp"
 #include "sim/model/jobs/surges.hpp"
@@ -44,6 +45,10 @@ void check_order_to_leave(const Commit& commit, const state::AllocationPtr& was,
         !commit.is_automatic() || commit.entry.has_change_rebalance())
         return;
     const model::Instance one = commit.world.part<ModelReader>().instance(was);
+    commit.require(
+        "stop-cause",
+        now->body.desired_transition().migrate_disable_placement() == (now->job->type() == "batch"),
+        name, "is drained, and is to be replaced against the type of its job");
     const auto allows = [&](const state::StateView& view) {
         return drain_may_move(commit, view, one);
     };
@@ -105,6 +110,32 @@ void check_deployment_status(const Commit& commit, const state::AllocationRow& w
                    now.body.name(), "gets another deployment status without a new index");
 }
 
+// Each request for a volume that the node does not have statically is bound to one volume.
+void check_bindings(const Commit& commit, const model::Instance& one, const schema::Node& node) {
+    const auto& bindings = one->allocated_resources().shared().volumes();
+    for (const schema::VolumeRequest& request : one.group().volumes()) {
+        const auto is_static = [&](const schema::HostVolumeInfo& volume) {
+            return request.type() != "csi" && volume.name().starts_with(request.source());
+        };
+        const auto binding =
+            std::ranges::find(bindings, request.name(), &schema::VolumeBinding::request);
+        commit.require(
+            "volumes",
+            binding != bindings.end() || std::ranges::any_of(node.host_volumes(), is_static),
+            one.text(), "is not bound to a volume for " + request.name());
+        if (binding == bindings.end() || !request.sticky()) continue;
+        const auto names_it = [&](const auto& claim) {
+            return claim->alloc_name() == one->name() &&
+                   (claim->modify_index() == commit.after.applied_index() ||
+                    claim->volume_id() != binding->volume_id());
+        };
+        commit.require(
+            "volumes",
+            std::ranges::any_of(commit.after.tables().of<state::VolumeClaims>().all(), names_it),
+            one.text(), "does not claim its sticky volume");
+    }
+}
+
 // The cluster may have changed since the plan was made.
 void check_arrivals(const Commit& commit, const std::vector<state::AllocationPtr>& arrivals) {
     const auto& reader = commit.world.part<ModelReader>();
@@ -112,8 +143,12 @@ void check_arrivals(const Commit& commit, const std::vector<state::AllocationPtr
         const model::Instance one = reader.instance(row);
         const model::Fleet rest = reader.fleet_of_node(commit.after, row->node_id).without(one);
         const model::Host* const host = rest.host_of(one);
+        commit.require("records",
+                       one->name().starts_with(one->job_id() + "." + one->task_group() + "["),
+                       one.text(), "is not named after its job and group");
         commit.require("constraints", host != nullptr && model::takes_work(*host->node), one.text(),
                        "is placed on a node that takes no work");
+        if (host != nullptr) check_bindings(commit, one, *host->node);
         if (host != nullptr && commit.world.scenario.checks.capacity) {
             const model::Fit fit = model::resources_fit(*host, one.group());
             commit.require("capacity", fit.answer != model::Fit::no, one.text(),
@@ -137,7 +172,13 @@ bool has_right_status(const state::StateView& view, const state::JobKey& key) {
     bool has_live = false;
     for (const state::AllocationPtr& row : view.allocations_of(key))
         has_live = has_live || !row->terminal();
-    return has_live == (job->status() == "running");
+    if (has_live) return job->status() == "running";
+    if (!view.waiting_evaluations_of(key).empty()) return job->status() == "pending";
+    const auto is_over = [](const auto& one) {
+        return model::access::has_word("successful failed cancelled", one->status());
+    };
+    if (!std::ranges::all_of(view.deployments_of(key), is_over)) return job->status() == "pending";
+    return view.evaluations_of(key).empty() ? job->status() != "running" : job->status() == "dead";
 }
 
 void check_counts(const Commit& commit, const state::JobKey& key) {
@@ -147,6 +188,11 @@ void check_counts(const Commit& commit, const state::JobKey& key) {
         static_cast<std::size_t>(std::ranges::distance(commit.after.allocations_of(key)));
     commit.require("summary", keeps_summary(commit.world, commit.after, key),
                    "the summary of job " + job->id(), "differs from its allocations");
+}
+
+void check_status(const Commit& commit, const state::JobKey& key) {
+    const state::JobPtr job = commit.after.job(key);
+    if (!job || !has_exact_summaries(commit.world.scenario)) return;
     commit.require("records", has_right_status(commit.after, key), "job " + job->id(),
                    "is wrongly " + job->status());
 }
@@ -157,8 +203,8 @@ void check_allocation_changes(const Commit& commit) {
     std::vector<state::AllocationPtr> arrivals;
     std::set<state::JobKey> jobs;
     commit.for_each_change<state::Allocations>([&](const auto& was, const auto& now) {
+        jobs.insert(state::job_of(now ? *now : *was));
         if (!now) return;
-        jobs.insert(state::job_of(*now));
         const std::string_view name = now->body.name();
         commit.require("records",
                        now->body.modify_index() == commit.after.applied_index() ||
@@ -175,6 +221,10 @@ void check_allocation_changes(const Commit& commit) {
     });
     if (!arrivals.empty()) check_arrivals(commit, arrivals);
     for (const state::JobKey& key : jobs) check_counts(commit, key);
+    commit.for_each_change<state::Evaluations>([&](const auto&, const auto& now) {
+        if (now) jobs.insert({now->namespace_(), now->job_id()});
+    });
+    for (const state::JobKey& key : jobs) check_status(commit, key);
 }
 
 }  // namespace drover::sim

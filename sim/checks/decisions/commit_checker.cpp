@@ -4,6 +4,7 @@
 #include "sim/checks/decisions/commit.hpp"
 #include "sim/checks/decisions/committed_states.hpp"
 #include "sim/checks/decisions/model_reader.hpp"
+#include "sim/checks/decisions/plan_checker.hpp"
 #include "sim/checks/sampling/sampler.hpp"
 
 namespace drover::sim {
@@ -112,12 +113,14 @@ std::size_t CommitChecker::judge(World& world, std::uint64_t index, const schema
                         result.error.message,
                         result.changes,
                         is_touched};
-    for (const auto rules : {check_allocation_changes, check_deployment_changes, check_job_changes,
-                             check_node_changes, check_collection, check_allocation_writes,
-                             check_evaluation_changes, check_storage_changes, check_records,
-                             check_watches, check_moves, check_quota_records, check_effects})
+    for (const auto rules :
+         {check_allocation_changes, check_deployment_changes, check_job_changes, check_node_changes,
+          check_collection, check_allocation_writes, check_evaluation_changes, check_root_keys,
+          check_host_volumes, check_csi_requests, check_csi_claims, check_records, check_watches,
+          check_moves, check_quota_records, check_effects})
         rules(commit);
     hold_.check(commit);
+    if (entry.has_apply_plan()) world.part<PlanChecker>().committed().check(commit);
     // The search for an entry's changes passes over each table, some rows at a time.
     const state::Tables& tables = after.tables();
     const std::size_t rows = tables.of<state::Allocations>().size() + after.node_count() +

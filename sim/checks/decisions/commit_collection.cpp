@@ -150,6 +150,14 @@ void check_collection(const Commit& commit) {
     const auto none = [](const auto&) { return false; };
     check_table<state::Allocations>(commit, none);
     check_table<state::Evaluations>(commit, none);
+    commit.for_each_change<state::Evaluations>([&](const auto& was, const auto& now) {
+        if (now) return;
+        commit.require("collection",
+                       commit.after.allocations_by_evaluation(state::to_uuid(was->id())).empty() ||
+                           commit.bases.size() != 1,
+                       "an evaluation of job " + was->job_id(),
+                       "is collected before its allocations");
+    });
     check_table<state::Jobs>(commit, none);
     check_table<state::Nodes>(commit, none);
     check_table<state::Deployments>(commit, [&](const schema::Deployment& one) {

@@ -286,10 +286,52 @@ private:
     state::JobKey key_;
 };
 
+// An operator's verdict needs allocations of the deployment, and is then stored in each of them.
+void check_manual_health(const Commit& commit, const schema::DeploymentChange& change) {
+    bool is_missing = false;
+    for (const bool is_healthy : {true, false}) {
+        for (const std::string& id :
+             is_healthy ? change.healthy_allocation_ids() : change.unhealthy_allocation_ids()) {
+            const state::AllocationPtr row = commit.after.allocation(state::to_uuid(id));
+            is_missing = is_missing || !row;
+            if (!row || !commit.refusal.empty()) continue;
+            const auto status = row->body.deployment_status();
+            commit.require("deployment", status.has_healthy() && status.healthy() == is_healthy,
+                           row->body.name(), "lacks the verdict of an operator");
+        }
+    }
+    commit.require("deployment",
+                   is_missing || !commit.refusal.starts_with("allocation ") ||
+                       !commit.refusal.ends_with("not found"),
+                   "a verdict", "is refused for an allocation that exists");
+}
+
+// A promotion gives each group its progress deadline anew.
+void check_promoted_deadlines(const Commit& commit, const schema::Deployment& was,
+                              const schema::Deployment& now) {
+    for (const schema::DeploymentState& earlier : was.task_groups()) {
+        const auto group =
+            std::ranges::find(now.task_groups(), earlier.group(), &schema::DeploymentState::group);
+        if (earlier.promoted() || group == now.task_groups().end() || !group->promoted()) continue;
+        const bool has_deadline =
+            earlier.progress_deadline() > 0 && earlier.require_progress_by() != 0;
+        commit.require("deployment",
+                       group->require_progress_by() ==
+                           (has_deadline ? commit.entry.wall_ns() + earlier.progress_deadline()
+                                         : earlier.require_progress_by()),
+                       "the deployment of job " + now.job_id(),
+                       "has a wrong progress deadline after its promotion");
+    }
+}
+
 }  // namespace
 
 void check_deployment_changes(const Commit& commit) {
+    if (commit.entry.has_change_deployment())
+        check_manual_health(commit, commit.entry.change_deployment());
     commit.for_each_change<state::Deployments>([&](const auto& was, const auto& now) {
+        if (was && now && commit.entry.has_change_deployment())
+            check_promoted_deadlines(commit, *was, *now);
         if (now)
             DeploymentChange{commit, was ? *was : schema::Deployment::default_instance(), *now}
                 .check();

@@ -48,12 +48,13 @@ bool has_effect_on_node(const Commit& commit) {
                    promised::are_equal(node.drain_strategy(), change.strategy());
         });
     }
-    if (entry.has_purge_node())
-        return !commit.after.node(state::to_uuid(entry.purge_node().node_id()));
+    if (const Uuid id = state::to_uuid(entry.purge_node().node_id()); entry.has_purge_node())
+        return !commit.after.node(id) && !commit.after.find<state::CsiNodes>(id);
     if (!entry.has_register_node()) return true;
     const schema::Node& sent = entry.register_node().node();
     const state::NodePtr node = commit.after.node(state::to_uuid(sent.id()));
     return node && node->modify_index() == commit.after.applied_index() &&
+           (sent.computed_class().empty() || node->computed_class() == sent.computed_class()) &&
            promised::as_map(node->attributes()) == promised::as_map(sent.attributes()) &&
            promised::are_equal(node->node_resources(), sent.node_resources());
 }
@@ -110,6 +111,11 @@ bool has_effect_on_cluster(const Commit& commit) {
         return is_stored_or_removed<state::NodePools>(commit, change.pool(), change.remove());
     if (const auto& change = entry.change_quota(); entry.has_change_quota())
         return is_stored_or_removed<state::Quotas>(commit, change.quota(), change.remove());
+    if (entry.has_change_scheduler_configuration()) {
+        const auto &was = commit.before.scheduler_configuration(),
+                   &now = commit.after.scheduler_configuration();
+        return now && now->create_index() == (was ? was->create_index() : now->modify_index());
+    }
     if (entry.has_change_feature_level())
         return commit.after.feature_level() == entry.change_feature_level().level();
     if (const auto& note = entry.note_departure(); entry.has_note_departure()) {
@@ -122,6 +128,28 @@ bool has_effect_on_cluster(const Commit& commit) {
     const auto stored = commit.after.find<state::Servers>(sent.raft_id());
     if (entry.register_server().remove()) return !stored;
     return stored && promised::are_equal(*stored, sent, "create_index modify_index departed_at_ns");
+}
+
+// `service delete` removes one instance, and a report rewrites only those that have changed.
+void check_catalog_changes(const Commit& commit) {
+    if (const auto& removal = commit.entry.remove_service(); commit.entry.has_remove_service()) {
+        const auto is_stored_in = [&](const state::StateView& view) {
+            return view.find<state::Services>(
+                       {{removal.namespace_(), removal.service_name()}, removal.id()}) != nullptr;
+        };
+        commit.require_refusal("catalog", "the removal of a service instance",
+                               {{"not found", !is_stored_in(commit.before)}});
+        commit.require("catalog", !is_stored_in(commit.after), "a removed service instance",
+                       "is still stored");
+    }
+    commit.for_each_change<state::Services>([&](const auto& was, const auto& now) {
+        if (!was || !now) return;
+        const bool has_moved = was->address() != now->address() || was->port() != now->port() ||
+                               was->datacenter() != now->datacenter() ||
+                               !std::ranges::equal(was->tags(), now->tags());
+        commit.require("catalog", !has_moved || now->modify_index() != was->modify_index(),
+                       "service " + now->service_name(), "moves without a new modify index");
+    });
 }
 
 bool changes_anything(const Commit& commit) {
@@ -152,6 +180,7 @@ void check_effects(const Commit& commit) {
     const auto* const body = schema::Entry::descriptor()->FindFieldByNumber(entry.body_case());
     const auto require =
         commit.rules_for("records", "the entry \"" + promised::in_words(body->name()) + "\"");
+    check_catalog_changes(commit);
     // Without an earlier entry in flight, the leader has decided on the state that gets this one.
     const bool has_raced = commit.bases.size() != 1;
     if (!commit.refusal.empty()) {

@@ -28,6 +28,9 @@ void check_new_evaluation(const Commit& commit, const schema::Evaluation& now,
     if (commit.entry.has_change_node_status())
         require(now.node_id() == commit.entry.change_node_status().node_id(),
                 "does not name its node");
+    // A blocked evaluation learns of a new volume or plugin by itself.
+    if (commit.entry.has_change_csi() || commit.entry.has_change_host_volume())
+        require(now.type().starts_with("sys"), "is not needed for a change of volumes");
     const auto has_job = [&](const state::StateView& view) {
         return view.job({now.namespace_(), now.job_id()}) != nullptr;
     };
@@ -115,6 +118,9 @@ void check_evaluation_changes(const Commit& commit) {
                 "has wrong times");
         require(now->job_id() == was->job_id() && now->triggered_by() == was->triggered_by(),
                 "changes its job or its trigger");
+        require(now->status() != "canceled" || was->status() != "blocked" ||
+                    now->status_description() != was->status_description(),
+                "does not say why it is cancelled");
         check_queued(commit, *now, require);
     });
 }

@@ -4,6 +4,7 @@
 #include "engine/schema/periodic_launch.pb.h"
 #include "sim/checks/decisions/commit.hpp"
 #include "sim/checks/decisions/commit_checker.hpp"
+#include "sim/model/access/messages.hpp"
 #include "sim/model/cron.hpp"
 #include "sim/model/jobs/updates.hpp"
 
@@ -51,6 +52,15 @@ void check_scaling_policies(const Commit& commit) {
     }
     commit.require("records", written == commit.after.scaling_policies().size(),
                    "the scaling policies", "differ from those of the jobs");
+    for (const auto& policy : commit.after.scaling_policies().all()) {
+        auto target = model::access::as_map(policy->target());
+        const bool has_each_key_once = std::ssize(target) == policy->target_size();
+        commit.require("records",
+                       has_each_key_once &&
+                           commit.after.job({target["Namespace"], target["Job"]}) &&
+                           !target["Group"].empty(),
+                       "a scaling policy", "has a wrong target");
+    }
 }
 
 bool counts_children(const state::StateView& view, const state::JobKey& parent) {
@@ -73,6 +83,46 @@ void check_children(const Commit& commit, const state::JobKey& parent) {
     commit.require("summary",
                    counts_children(commit.after, parent) || !counts_children(commit.before, parent),
                    "the summary of job " + parent.id, "differs from its children");
+}
+
+std::int64_t counted_children(const state::StateView& view, const state::JobKey& parent) {
+    const auto summary = view.job_summary(parent);
+    if (!summary) return 0;
+    return summary->children().pending() + summary->children().running() +
+           summary->children().dead();
+}
+
+void check_removed_child(const Commit& commit, const state::JobKey& parent) {
+    check_children(commit, parent);
+    if (commit.after.feature_level() < state::release_0_5_level ||
+        !counts_children(commit.before, parent) || !commit.after.job_summary(parent))
+        return;
+    commit.require("summary",
+                   counted_children(commit.after, parent) < counted_children(commit.before, parent),
+                   "the summary of job " + parent.id, "still counts a removed child");
+}
+
+// The list of versions shows the current job too.
+void check_current_version(const Commit& commit, const state::JobKey& key) {
+    const state::JobPtr job = commit.after.job(key);
+    const state::JobPtr listed = job ? commit.after.job_version(key, job->version()) : nullptr;
+    commit.require("records",
+                   !job || (listed && listed->stable() == job->stable() &&
+                            model::access::are_equal(listed->version_tag(), job->version_tag())),
+                   "job " + key.id, "differs from its newest version");
+}
+
+// The next launch is counted from this record. One that a wrong clock has dated may be replaced.
+void check_launch_record(const Commit& commit, const schema::JobRegistration& registration) {
+    const schema::Job& job = registration.job();
+    const state::JobKey key{job.namespace_(), job.has_periodic() ? job.id() : job.parent_id()};
+    const auto was = commit.before.periodic_launch(key), now = commit.after.periodic_launch(key);
+    if (!was || !now || !commit.refusal.empty()) return;
+    const std::int64_t given = registration.periodic_launch_ns();
+    const bool is_wrong = WallTime{was->launch()} > commit.time() + std::chrono::minutes{1} &&
+                          commit.after.feature_level() >= state::rewinding_level;
+    commit.require("launch", now->launch() == (is_wrong ? given : std::max(given, was->launch())),
+                   "job " + key.id, "has a wrong time of its last launch");
 }
 
 // The children of a purged job outlive it, and belong to the next job with its ID.
@@ -144,7 +194,7 @@ void check_launch(const Commit& commit, const schema::Job& child) {
 void check_job_changes(const Commit& commit) {
     commit.for_each_change<state::Jobs>([&](const state::JobPtr& was, const state::JobPtr& now) {
         if (!now && !was->parent_id().empty())
-            check_children(commit, {was->namespace_(), was->parent_id()});
+            check_removed_child(commit, {was->namespace_(), was->parent_id()});
         if (!now)
             return commit.require("records",
                                   commit.entry.deregister_job().purge() ||
@@ -157,6 +207,7 @@ void check_job_changes(const Commit& commit) {
             check_children(commit, {now->namespace_(), now->parent_id()});
         if (!was) check_children(commit, state::key_of(*now));
         if (!was) check_first_summary(commit, *now);
+        check_current_version(commit, state::key_of(*now));
         if (!was && commit.is_automatic() && !now->parent_id().empty()) check_launch(commit, *now);
         if (!was || !now->stable() || (was->stable() && was->version() == now->version()) ||
             now->stop())
@@ -168,6 +219,10 @@ void check_job_changes(const Commit& commit) {
         commit.require("deployment", has_cause, "job " + now->id(),
                        "becomes stable without a successful deployment");
     });
+    if (const auto& tag = commit.entry.tag_job_version(); commit.entry.has_tag_job_version())
+        check_current_version(commit, {tag.namespace_(), tag.job_id()});
+    if (commit.entry.register_job().periodic_launch_ns() != 0)
+        check_launch_record(commit, commit.entry.register_job());
     if (commit.entry.has_register_job() || commit.entry.has_deregister_job())
         check_scaling_policies(commit);
     if (!commit.entry.has_deregister_job()) return;

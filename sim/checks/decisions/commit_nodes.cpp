@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <set>
 
+#include "engine/state/features.hpp"
 #include "sim/checks/decisions/commit.hpp"
 #include "sim/checks/decisions/heartbeat_log.hpp"
 #include "sim/checks/decisions/model_reader.hpp"
@@ -134,9 +135,41 @@ void check_computed_class(const Commit& commit, const schema::Node& node) {
     }
 }
 
+// A node is ready again only after a report, so each report must count.
+void check_reporters(const Commit& commit) {
+    for (const schema::Allocation& report : commit.entry.update_allocations().allocations()) {
+        const Uuid id = state::to_uuid(report.id());
+        const state::AllocationPtr row = commit.after.allocation(id);
+        const state::NodePtr node = row ? commit.after.node(row->node_id) : nullptr;
+        if (node && row != commit.before.allocation(id))
+            commit.require("records",
+                           node->last_alloc_update_index() > node->last_missed_heartbeat_index(),
+                           node->name(), "forgets its last report");
+    }
+}
+
+// The feature level that introduces pools and namespaces makes objects of the names in use.
+void check_adopted_names(const Commit& commit) {
+    if (commit.after.feature_level() < state::names_level) return;
+    const auto require_pool = [&](const std::string& name) {
+        commit.require(
+            "records",
+            name == "default" || name == "all" || commit.after.find<state::NodePools>(name),
+            "node pool " + name, "is in use, but is not stored");
+    };
+    for (const state::NodePtr& node : commit.after.nodes()) require_pool(node->node_pool());
+    for (const state::JobPtr& job : commit.after.jobs()) {
+        require_pool(job->node_pool());
+        commit.require("records", !lacks_namespace(commit.after, job->namespace_()),
+                       "namespace " + job->namespace_(), "is in use, but is not stored");
+    }
+}
+
 }  // namespace
 
 void check_node_changes(const Commit& commit) {
+    check_reporters(commit);
+    if (commit.before.feature_level() < state::names_level) check_adopted_names(commit);
     commit.for_each_change<state::Nodes>([&](const state::NodePtr& was, const state::NodePtr& now) {
         if (now && commit.entry.has_register_node()) check_computed_class(commit, *now);
         if (!was || !now) return;

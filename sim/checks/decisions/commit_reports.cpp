@@ -55,6 +55,11 @@ public:
         require(!written_.has_check_results() ||
                     (results.since() != 0 && results.pass() == results.failing().empty()),
                 "does not say since when its checks pass, or which one fails");
+        require(!has_begun_to_pass() || results.has_passed(),
+                "forgets that its checks have passed");
+        require(std::ranges::all_of(written_.task_states(),
+                                    [&](const auto& task) { return has_true_holders(task); }),
+                "waits for an allocation that it does not replace");
         require(has_reported_checks(), "lacks the reported results of its checks");
         require(now_->modify_time() == (written_.modify_time() != 0 ? written_.modify_time()
                                                                     : commit_.entry.wall_ns()),
@@ -73,12 +78,14 @@ public:
         require(now_->allocated_resources().SerializeAsString() ==
                     written_.allocated_resources().SerializeAsString(),
                 "has other resources than in its plan");
+        require(now_->modify_time() == commit_.entry.wall_ns(), "has a wrong modify time");
         check_fields(commit_, was_.get(), *now_);
         if (was_) return check_kept();
         const state::NodePtr node = commit_.after.node(state::to_uuid(now_->node_id()));
-        require(
-            now_->create_index() == index() && now_->create_time() != 0 && now_->modify_time() != 0,
-            "lacks its create index or its times");
+        require(now_->create_index() == index() &&
+                    now_->create_time() == (written_.create_time() != 0 ? written_.create_time()
+                                                                        : commit_.entry.wall_ns()),
+                "has a wrong create index or time");
         require(are_equal(now_->metrics(), written_.metrics()) &&
                     are_equal(now_->reschedule_tracker(), written_.reschedule_tracker()),
                 "has other metrics or reschedule events than in its plan");
@@ -94,6 +101,7 @@ public:
         require(now_->desired_status() != "run" && !now_->desired_description().empty(),
                 "is not stopped with a reason");
         require(now_->alloc_modify_index() == index(), "is not sent to its node");
+        require(now_->modify_time() == commit_.entry.wall_ns(), "has a wrong modify time");
         require(now_->desired_status() != "evict" || !now_->preempted_by_allocation().empty(),
                 "does not name its preemptor");
         require(now_->client_status() != "lost" || was_->client_status() == "lost" ||
@@ -109,6 +117,28 @@ private:
         return written_.client_status() == "lost" ||
                commit_.world.node_with_id(state::to_uuid(now_->node_id()))
                    .disk.has_damaged(state::to_uuid(now_->id()));
+    }
+
+    // A task without a process has no checks, so they also stop failing when it ends.
+    [[nodiscard]] bool has_begun_to_pass() const {
+        const auto runs = [](const schema::TaskState& task) {
+            return task.state() == "running" && task.events().rbegin()->type() == "Started";
+        };
+        return written_.check_results().pass() && !was_->check_results().failing().empty() &&
+               now_->desired_status() == "run" && std::ranges::all_of(written_.task_states(), runs);
+    }
+
+    // A start also waits for a port, a name or a volume, but the event then says so.
+    [[nodiscard]] bool has_true_holders(const schema::TaskState& task) const {
+        return std::ranges::all_of(task.events(), [&](const schema::TaskEvent& event) {
+            if (event.type() != "Waiting" || !event.message().ends_with(" to end")) return true;
+            const NodeProcess& node = commit_.world.node_with_id(state::to_uuid(now_->node_id()));
+            const Uuid holder =
+                Uuid::from_text(model::access::as_map(event.details())["holder"]).value_or(Uuid{});
+            return holder.raw() == now_->previous_allocation() ||
+                   std::ranges::count(now_->preempted_allocations(), holder.raw()) != 0 ||
+                   node.disk.has_damaged(holder) || std::ranges::count(node.crashes(), holder) > 1;
+        });
     }
 
     // A restarted agent does not know since when the checks have passed, or whether they ever did.

@@ -118,6 +118,18 @@ std::size_t check_all_woken(const Commit& commit) {
         if (now->body.alloc_modify_index() == index) watches.emplace_back("node_work", node);
         check_woken(commit, "allocations", now->job->namespace_(), watches, asked);
     });
+    // A node expands the volumes that it has mounted, and a controller's work ends with a result.
+    for (const auto& one : commit.after.tables().of<state::CsiAttachments>().all()) {
+        const auto key = state::CsiAttachments::key(*one).first;
+        const auto was = commit.before.find<state::CsiVolumes>(key);
+        const auto now = commit.after.find<state::CsiVolumes>(key);
+        if (was && now && was->capacity() != now->capacity())
+            check_woken(commit, "csi_volumes", "", {{"node_work", one->node_id()}}, asked);
+    }
+    commit.for_each_change<state::CsiOperations>([&](const auto& was, const auto& now) {
+        if (was && now && was->controller_id() != now->controller_id() && now->has_result())
+            check_woken(commit, "csi_operations", "", {{"node_work", was->controller_id()}}, asked);
+    });
     if (commit.before.scheduler_configuration() != commit.after.scheduler_configuration())
         check_woken(commit, "settings", "", {{"scheduler_configuration", {}}}, asked);
     return asked.size();

@@ -13,6 +13,7 @@
 #include "engine/state/features.hpp"
 #include "sim/checks/decisions/heartbeat_log.hpp"
 #include "sim/checks/decisions/model_reader.hpp"
+#include "sim/checks/decisions/plan_checker.hpp"
 #include "sim/checks/decisions/records_text.hpp"
 #include "sim/checks/placement/failure_log.hpp"
 #include "sim/model/cron.hpp"
@@ -139,17 +140,19 @@ bool was_due_in_import(const World& world, const state::JobKey& key, const std::
         });
 }
 
+bool may_schedule(const World& world, const ServerProcess& server) {
+    const auto& settings = server.view().scheduler_configuration();
+    return server.leader_work() != nullptr && !server.paused(world.now()) &&
+           server.view().applied_index() >= server.last_index().value() &&
+           !(settings && (settings->pause_eval_broker() || settings->held()));
+}
+
 }  // namespace
 
 // A leader that wrongly claims to be busy only postpones its verdict to the check "converge".
 bool is_idle(const World& world, const ServerProcess& server) {
+    if (!may_schedule(world, server)) return false;
     const control::Leader* const leader = server.leader_work();
-    if (leader == nullptr || server.paused(world.now()) ||
-        server.view().applied_index() < server.last_index().value())
-        return false;
-    if (const auto& settings = server.view().scheduler_configuration();
-        settings && (settings->pause_eval_broker() || settings->held()))
-        return false;
     for (const auto& one : server.view().tables().derived.waiting_by_job.all()) {
         const bool is_delayed =
             one->status() == "pending" && WallTime{one->wait_until()} > world.wall(server.number());
@@ -206,7 +209,8 @@ void DueChecker::poll(World& world) {
         next_sample_ = world.now() + sample_interval;
         return world.omit("leaders-of-releases", {0, 1});
     }
-    if (!is_idle(world, *leader)) return;
+    if (!is_idle(world, *leader)) return check_workers(world, *leader);
+    unplanned_.reset();
     world.omit("leaders-of-releases", {1, 0});
     const state::StateView& view = leader->view();
     next_sample_ = world.now() + sample_interval;
@@ -229,6 +233,27 @@ void DueChecker::poll(World& world) {
                 {"heartbeat",
                  {"notice that " + node->name() + " is silent", {}, {}, std::chrono::minutes{1}}});
     }
+}
+
+// A leader that plans nothing and writes nothing must not leave an evaluation pending.
+void DueChecker::check_workers(World& world, const ServerProcess& leader) {
+    const auto& plans = world.part<PlanChecker>();
+    if (!may_schedule(world, leader) || plans.is_planning(leader)) return unplanned_.reset();
+    const Instant now = world.now(leader.number());
+    const std::pair epoch{leader.term(), leader.incarnation()};
+    for (const auto& one : leader.view().tables().derived.waiting_by_job.all()) {
+        if (one->status() != "pending" || one->wait_until() != 0) continue;
+        if (!unplanned_ || unplanned_->evaluation != one->id() || unplanned_->epoch != epoch)
+            unplanned_ = {one->id(), epoch, now};
+        world.judge("due");
+        const Duration overdue = now - unplanned_->since - reaction_time;
+        if (overdue < Duration{} || (plans.has_failed_plan({one->namespace_(), one->job_id()}) &&
+                                     world.excuses("retry-timer", world.now() - overdue)))
+            return;
+        return world.fail("due", "the scheduler is idle, but must plan the " + one->triggered_by() +
+                                     " evaluation of job " + one->job_id());
+    }
+    unplanned_.reset();
 }
 
 void DueChecker::step_performed(World& world, const Step& step, std::optional<std::uint32_t>) {

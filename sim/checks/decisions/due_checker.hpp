@@ -44,6 +44,12 @@ private:
         int samples{};       // so many in a row have found the action due
         bool is_imported{};  // it was due in the imported state already
     };
+    struct Unplanned {
+        std::string evaluation;
+        std::pair<raft::Term, std::uint64_t> epoch;  // the leader's term and incarnation
+        Instant since;
+    };
+    void check_workers(World& world, const ServerProcess& leader);
     void note_clock_steps(const World& world);
     void update_items(World& world, const state::StateView& view);
     void list_for_cluster(World& world, const state::StateView& view, const model::Fleet& fleet);
@@ -60,6 +66,7 @@ private:
     std::map<std::string, Wait> waits_;                 // by action
     std::vector<Duration> clock_offsets_;  // of each server's wall clock from its monotonic clock
     std::optional<Instant> clock_stepped_at_;
+    std::optional<Unplanned> unplanned_;
     std::map<std::string, Instant> deletions_;  // when a step has last deleted a job's evaluations
 };
 

@@ -13,6 +13,7 @@
 #include "sim/checks/decisions/model_reader.hpp"
 #include "sim/checks/decisions/records_text.hpp"
 #include "sim/checks/sampling/sampler.hpp"
+#include "sim/model/jobs/failures.hpp"
 #include "sim/model/jobs/plan_review.hpp"
 #include "sim/world/world.hpp"
 
@@ -49,6 +50,19 @@ state::JobPtr version_of(const schema::Allocation& allocation, const model::JobR
     if (stored != records.versions.end()) return *stored;
     const auto holder = std::ranges::find_if(records.instances, is_it, &model::Instance::job);
     return holder == records.instances.end() ? nullptr : holder->job;
+}
+
+// Scores are stored packed. They decide between an allocation that returns and its replacement.
+void show_scores_of_rivals(model::JobRecords& records) {
+    if (std::ranges::none_of(records.instances, [](const auto& one) {
+            return one.is_live() && model::away_since(one);
+        }))
+        return;
+    for (model::Instance& one : records.instances) {
+        auto row = std::make_shared<schema::Allocation>(*one.row);
+        schema::show_scores(*row->mutable_metrics());
+        one.row = std::move(row);
+    }
 }
 
 void read_changes(World& world, model::PlanCase& plan, std::vector<schema::Allocation> placements) {
@@ -132,6 +146,7 @@ void PlanChecker::server_stepped(World& world, const ServerProcess& server,
     for (const server::Effect& effect : effects) {
         const auto* const order = std::get_if<server::ComputePlan>(&effect);
         if (order == nullptr) continue;
+        open_work_[{server.number(), server.incarnation()}].insert(order->work);
         orders_.erase({server.number(), order->work});  // of an earlier process
         if (order->asker || !world.scenario.checks.model ||
             world.omits("plans-of-releases", !server.release().empty()))
@@ -150,11 +165,19 @@ void PlanChecker::step_begins(World& world, const ServerProcess& server,
         const auto* const result = std::get_if<server::PlanComputed>(&input);
         if (result == nullptr) continue;
         const auto order = orders_.extract({server.number(), result->work});
+        open_work_[{server.number(), server.incarnation()}].erase(result->work);
+        if (!order) continue;
+        const schema::Evaluation& evaluation = *order.mapped().evaluation;
+        const state::JobKey job{evaluation.namespace_(), evaluation.job_id()};
         // A failed evaluation has no plan. The check `due` waits for its retry.
-        if (!order || !result->output || result->output->evaluation().status() == "failed")
+        if (!result->output || result->output->evaluation().status() == "failed") {
+            failed_jobs_.insert(job);
             continue;
-        const bool is_touched =
-            world.part<Sampler>().touches_job(order.mapped().evaluation->job_id());
+        }
+        failed_jobs_.erase(job);
+        committed_.computed(world, evaluation.id(), order.mapped().view.applied_index(),
+                            result->output->plan());
+        const bool is_touched = world.part<Sampler>().touches_job(job.id);
         world.part<ModelReader>().sample(world, "plans", is_touched, [&] {
             return review(world, order.mapped(), *result->output, is_touched);
         });
@@ -216,8 +239,9 @@ bool PlanChecker::may_go_ahead(World& world, const ServerProcess& server,
 std::size_t PlanChecker::review(World& world, const server::ComputePlan& order,
                                 const schema::SchedulerOutput& output, bool is_touched) {
     const auto& reader = world.part<ModelReader>();
-    const model::JobRecords records =
+    model::JobRecords records =
         reader.records(order.view, {order.evaluation->namespace_(), order.evaluation->job_id()});
+    show_scores_of_rivals(records);
     std::vector<schema::Allocation> placements = placements_in(output.plan());
     std::vector<Uuid> nodes;
     for (const schema::Allocation& one : placements) nodes.push_back(state::to_uuid(one.node_id()));
@@ -225,6 +249,7 @@ std::size_t PlanChecker::review(World& world, const server::ComputePlan& order,
         model::with_job(reader.sampled_fleet(world, order.view, std::move(nodes)), records);
     model::PlanCase plan{fleet, records, output, settings_for(order.view, records.job), order.wall};
     plan.deploys_system_jobs = order.view.feature_level() >= state::scheduler_level;
+    plan.keeps_annotations = order.view.feature_level() >= state::annotations_level;
     if (!order.nodes.is_all()) {
         plan.is_in_part = [&](const model::Host& host) {
             return order.nodes.holds(state::to_uuid(host.id()));
@@ -237,8 +262,9 @@ std::size_t PlanChecker::review(World& world, const server::ComputePlan& order,
     }
     model::Findings findings;
     model::review_surges(plan, findings);
-    for (const auto rules : {model::review_additions, model::review_nodes, model::review_stops,
-                             model::review_rollout, model::review_explanation}) {
+    for (const auto rules :
+         {model::review_additions, model::review_nodes, model::review_stops, model::review_rollout,
+          model::review_annotations, model::review_explanation}) {
         if (!model::only_ends_surges(plan)) rules(plan, findings);
     }
     for (const auto& [promise, violation] : findings) {
@@ -249,6 +275,11 @@ std::size_t PlanChecker::review(World& world, const server::ComputePlan& order,
                                                     violation + records_text(fleet, records));
     }
     return work;
+}
+
+bool PlanChecker::is_planning(const ServerProcess& server) const {
+    const auto work = open_work_.find({server.number(), server.incarnation()});
+    return work != open_work_.end() && !work->second.empty();
 }
 
 std::size_t PlanChecker::planned_with(const std::string& allocation) const {

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "engine/schema/entry.pb.h"
+#include "sim/checks/decisions/committed_plans.hpp"
 #include "sim/checks/decisions/unblocking.hpp"
 #include "sim/world/observer.hpp"
 
@@ -25,8 +26,16 @@ public:
     // Returns how many allocations were planned together with this one of an `all_at_once` job, or
     // 0 if that is not known.
     [[nodiscard]] std::size_t planned_with(const std::string& allocation) const;
+    [[nodiscard]] bool is_planning(const ServerProcess& server) const;
+    // The broker then waits before it hands the job's evaluation out again.
+    [[nodiscard]] bool has_failed_plan(const state::JobKey& job) const {
+        return failed_jobs_.contains(job);
+    }
+    [[nodiscard]] CommittedPlans& committed() { return committed_; }
 
 private:
+    using Process = std::pair<std::uint32_t, std::uint64_t>;  // the server and its incarnation
+
     // Returns its work, in the sampler's units.
     std::size_t review(World& world, const server::ComputePlan& order,
                        const schema::SchedulerOutput& output, bool is_touched);
@@ -40,7 +49,10 @@ private:
     std::set<std::string> begun_;                  // the IDs of evaluations
     std::map<std::uint64_t, Instant> applied_at_;  // when a single server reached each index
     std::map<raft::Term, std::vector<Instant>> gone_ahead_;  // of jobs with higher priority
+    std::map<Process, std::set<server::WorkId>> open_work_;
+    std::set<state::JobKey> failed_jobs_;  // by their latest plan
     UnblockingChecker unblocking_;
+    CommittedPlans committed_;
 };
 
 // Returns the plan's new and changed allocations, with its batches expanded.

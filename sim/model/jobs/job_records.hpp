@@ -51,6 +51,11 @@ struct JobRecords {
 // Returns the fleet with the job's live allocations also on the hosts that were not read.
 [[nodiscard]] Fleet with_job(Fleet fleet, const JobRecords& records);
 
+// Returns 2 for "web.main[2]".
+[[nodiscard]] inline std::int64_t index_in(const std::string& name) {
+    return std::stoll(name.substr(name.rfind('[') + 1));
+}
+
 [[nodiscard]] inline bool names_lack_of_room(const schema::Deployment& deployment) {
     return deployment.status_description().contains("goes on when there is room");
 }

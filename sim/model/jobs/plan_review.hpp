@@ -24,6 +24,7 @@ struct PlanCase {
     schema::SchedulerConfiguration settings;  // for the job's node pool
     WallTime now;
     bool deploys_system_jobs{};  // the cluster's feature level allows that
+    bool keeps_annotations{};    // that too
     // A plan that runs beside others gets only a part of the nodes. Empty means all of them.
     std::function<bool(const Host&)> is_in_part{};
     Instances placed{};   // in the order in which the scheduler has placed them
@@ -37,6 +38,11 @@ struct PlanCase {
     [[nodiscard]] bool stops(const Instance& one) const { return stopped_ids.contains(one->id()); }
     [[nodiscard]] bool replaces(const Instance& one) const {
         return replaced_ids.contains(one->id());
+    }
+    // The work of a new version replaces failed batch work without being an attempt at it.
+    [[nodiscard]] bool reschedules(const Instance& one) const {
+        return replaces(one) && !is_per_node(*one.job) &&
+               (one.job->type() == "service" || records.is_current(one));
     }
     [[nodiscard]] bool judges(const Instance& one) const {
         return !unjudged_ids.contains(one->id());
@@ -73,7 +79,9 @@ void review_rollout(const PlanCase& plan, Findings& findings);
 void review_surges(const PlanCase& plan, Findings& findings);
 // Such a plan does nothing else, and is followed by another evaluation.
 [[nodiscard]] bool only_ends_surges(const PlanCase& plan);
-// Do the metrics, the counts and the follow-up evaluations describe the plan?
+// Do the counts of `job plan` describe the plan?
+void review_annotations(const PlanCase& plan, Findings& findings);
+// Do the metrics and the follow-up evaluations describe it?
 void review_explanation(const PlanCase& plan, Findings& findings);
 
 }  // namespace drover::sim::model

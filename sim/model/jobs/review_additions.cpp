@@ -89,7 +89,7 @@ std::string excess_of(const PlanCase& plan, const Instance& next) {
     if (std::ssize(names) > limit)
         return next.text() + " exceeds the group's " + (next.is_canary() ? "canary" : "count");
     const bool is_new_name = !next.is_canary() && next->previous_allocation().empty();
-    if (is_new_name && std::stoll(next->name().substr(next->name().rfind('[') + 1)) >= limit)
+    if (is_new_name && index_in(next->name()) >= limit)
         return next.text() + " has an index beyond the count";
     return {};
 }

@@ -1,8 +1,9 @@
-// Judges what `job plan`, `eval status` and `alloc status` would tell about a plan. See
+// Judges what `eval status` and `alloc status` would tell about a plan. See
 // plan_review.hpp.
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <map>
 
 #include "sim/model/jobs/failures.hpp"
 #include "sim/model/jobs/plan_review.hpp"
@@ -30,6 +31,24 @@ bool lacks_operator(const schema::IntPair& reason) {
            });
 }
 
+// `nodes_available` has each datacenter that the job names, and each that its patterns match.
+bool has_true_datacenters(const PlanCase& plan, const schema::Job& job,
+                          const schema::AllocMetric& metrics) {
+    if (is_per_node(job) || plan.is_in_part) return true;
+    std::map<std::string, std::int64_t> available;
+    for (const std::string& name : job.datacenters()) {
+        if (!name.contains('*')) available[name] = 0;
+    }
+    for (const Host& host : plan.fleet.hosts) {
+        if (takes_work(*host.node) && is_in_reach(job, *host.node))
+            ++available[host.node->datacenter()];
+    }
+    return std::ranges::equal(available, metrics.nodes_available(),
+                              [](const auto& own, const schema::IntPair& shown) {
+                                  return own.first == shown.key() && own.second == shown.value();
+                              });
+}
+
 std::string wrong_metrics(const PlanCase& plan, const schema::Job& job,
                           const schema::AllocMetric& metrics) {
     if (sum_of(metrics.constraint_filtered()) != metrics.nodes_filtered() ||
@@ -47,6 +66,7 @@ std::string wrong_metrics(const PlanCase& plan, const schema::Job& job,
             return "lists resources that no task has lacked";
     }
     if (metrics.node_pool() != job.node_pool()) return "names another node pool";
+    if (!has_true_datacenters(plan, job, metrics)) return "miscounts the available nodes";
     if (metrics.nodes_filtered() + metrics.nodes_exhausted() > metrics.nodes_evaluated() ||
         metrics.nodes_evaluated() > sum_of(metrics.nodes_available()) ||
         metrics.nodes_evaluated() > metrics.nodes_in_pool())
@@ -64,18 +84,48 @@ bool runs_somewhere(const PlanCase& plan, const std::string& group) {
            std::ranges::any_of(plan.records.instances, goes_on);
 }
 
+// No version of the group asks for what the node is said to lack.
+bool is_unasked(const PlanCase& plan, const std::string& group, const std::string& dimension) {
+    const auto asks = [&](const schema::Task& task) {
+        const schema::Resources& resources = task.resources();
+        if (dimension == "cores") return resources.cores() > 0;
+        return std::ranges::any_of(resources.devices(), [&](const auto& device) {
+            return dimension.contains(device.name());
+        });
+    };
+    const auto asks_in = [&](const Shared<schema::Job>& job) {
+        const schema::TaskGroup* const own = find_group(*job, group);
+        return own != nullptr && std::ranges::any_of(own->tasks(), asks);
+    };
+    return (dimension == "cores" || dimension.starts_with("devices: ")) &&
+           std::ranges::none_of(plan.records.versions, asks_in) &&
+           std::ranges::none_of(plan.records.instances, asks_in, &Instance::job);
+}
+
+// Only a blocked evaluation learns of new room or a higher quota.
+bool has_blocked_follow_up(const PlanCase& plan) {
+    const auto is_blocked = [](const schema::Evaluation& one) { return one.status() == "blocked"; };
+    return is_blocked(plan.output.evaluation()) ||
+           std::ranges::any_of(plan.output.created(), is_blocked) ||
+           std::ranges::any_of(plan.records.waiting,
+                               [&](const auto& one) { return is_blocked(*one); });
+}
+
 std::string wrong_failure(const PlanCase& plan, const schema::AllocMetricPair& failure) {
     const schema::AllocMetric& metrics = failure.value();
     if (find_group(*plan.records.job, failure.key()) == nullptr) return "names no group";
     if (!metrics.quota_exhausted().empty()) {
         if (plan.output.evaluation().quota_limit_reached().empty())
             return "does not name its quota";
+        if (!has_blocked_follow_up(plan)) return "leaves no evaluation that waits for its quota";
         if (metrics.nodes_evaluated() == 0) return {};
     }
     if (is_per_node(*plan.records.job) && metrics.nodes_exhausted() == 0 &&
         metrics.quota_exhausted().empty() && runs_somewhere(plan, failure.key()))
         return "counts the nodes that its constraints rule out";
     for (const schema::IntPair& dimension : metrics.dimension_exhausted()) {
+        if (is_unasked(plan, failure.key(), dimension.key()))
+            return "lacks what it has not asked for: " + dimension.key();
         if (dimension.key() != "cpu" && dimension.key() != "memory") continue;
         const auto has_amount = [&](const auto& task) {
             return (dimension.key() == "cpu" ? task.value().has_cpu()
@@ -96,6 +146,10 @@ std::string wrong_scores(const Instance& one) {
     const auto& nodes = one->metrics().score_meta_data();
     const auto own = std::ranges::find(nodes, one->node_id(), &schema::NodeScoreMeta::node_id);
     if (own == nodes.end()) return "has no score for its node";
+    for (const schema::NodeScoreMeta& node : nodes) {
+        if (std::ranges::count(nodes, node.node_id(), &schema::NodeScoreMeta::node_id) > 1)
+            return "lists the scores of a node twice";
+    }
     const auto has = [&](const char* name) {
         return std::ranges::any_of(own->scores(), [&](const auto& score) {
             return score.key() == name && score.value() != 0;
@@ -112,71 +166,17 @@ std::string wrong_scores(const Instance& one) {
     return "has a final score that is not the mean of its components";
 }
 
-std::uint64_t count_in(const Instances& all, const std::string& group, const auto& condition) {
-    return static_cast<std::uint64_t>(std::ranges::count_if(
-        all, [&](const Instance& one) { return one->task_group() == group && condition(one); }));
-}
-
-std::int64_t unplaced_in(const schema::Evaluation& evaluation, const std::string& group) {
-    const auto& failures = evaluation.failed_tg_allocs();
-    const auto own = std::ranges::find(failures, group, &schema::AllocMetricPair::key);
-    return own == failures.end() ? 0 : 1 + own->value().coalesced_failures();
-}
-
-// The counts say what the scheduler wanted, so they include what has found no node.
-std::string wrong_annotation(const PlanCase& plan, const schema::DesiredUpdates& shown) {
-    const std::string& group = shown.group();
-    const auto before = [&](const Instance& one) -> const Instance& {
-        return *plan.records.find(one->id());
-    };
-    const std::uint64_t wanted =
-        count_in(plan.placed, group, [](const auto&) { return true; }) +
-        static_cast<std::uint64_t>(unplaced_in(plan.output.evaluation(), group));
-    const std::uint64_t additions =
-        shown.place() + shown.canary() + shown.destructive_update() + shown.migrate();
-    if (plan.records.job->type() == "service"
-            ? additions != wanted
-            : additions < count_in(plan.placed, group, [](const auto&) { return true; }))
-        return "placements";
-    if (shown.in_place_update() < count_in(plan.updated, group, [&](const Instance& one) {
-            return one->job_version() != before(one)->job_version() && !away_since(one);
-        }))
-        return "updates in place";
-    // A system job's update also counts the nodes that the new version leaves.
-    if (shown.stop() + (is_per_node(*plan.records.job) ? shown.destructive_update() : 0) <
-        count_in(plan.stopped, group, [&](const Instance& one) {
-            return plan.records.group_for(one) != nullptr && !plan.replaces(one) &&
-                   !one.must_migrate() && !one.is_canary();
-        }))
-        return "stops";
-    if (shown.preemptions() < count_in(plan.placed, group, [](const Instance& one) {
-            return !one->preempted_allocations().empty();
-        }))
-        return "preemptions";
-    if (shown.disconnect() < count_in(plan.updated, group, [&](const Instance& one) {
-            return one.is("unknown") && !before(one).is("unknown") && !away_since(before(one)) &&
-                   one->previous_allocation().empty();
-        }))
-        return "disconnects";
-    if (is_per_node(*plan.records.job)) return {};
-    // Whatever is live and stays as it is counts as ignored.
-    if (shown.ignore() + shown.destructive_update() + shown.in_place_update() <
-        count_in(plan.records.instances, group, [&](const Instance& one) {
-            return one.is_live() && plan.records.group_for(one) != nullptr && !plan.stops(one) &&
-                   !plan.replaces(one) && one.is("running") && !lost_from(plan.fleet, one) &&
-                   !one.must_migrate();
-        }))
-        return "unchanged allocations";
-    if (shown.reconnect() < count_in(plan.updated, group, [&](const Instance& one) {
-            return away_since(before(one)) && !away_since(one);
-        }))
-        return "reconnects";
-    if (shown.reschedule_now() < count_in(plan.records.instances, group, [&](const Instance& one) {
-            return one.is("failed") && one.is_wanted() && !one.must_migrate() &&
-                   plan.records.is_current(one) && plan.replaces(one);
-        }))
-        return "reschedules";
-    return {};
+// Nodes of one class differ in such an attribute, so the class says nothing about a new node.
+bool has_unique_constraint(const schema::Job& job, const schema::Evaluation& evaluation) {
+    const auto is_unique = [](const auto& one) { return one.l_target().contains(".unique."); };
+    return std::ranges::any_of(job.task_groups(), [&](const schema::TaskGroup& group) {
+        return std::ranges::count(evaluation.failed_tg_allocs(), group.name(),
+                                  &schema::AllocMetricPair::key) != 0 &&
+               (std::ranges::any_of(group.constraints(), is_unique) ||
+                std::ranges::any_of(group.tasks(), [&](const schema::Task& task) {
+                    return std::ranges::any_of(task.constraints(), is_unique);
+                }));
+    });
 }
 
 std::string wrong_follow_up(const PlanCase& plan, const schema::Evaluation& next) {
@@ -186,6 +186,26 @@ std::string wrong_follow_up(const PlanCase& plan, const schema::Evaluation& next
     if (next.triggered_by() == "alloc-reschedule" && plan.output.plan().stops().empty() &&
         std::ranges::none_of(plan.updated, names_it))
         return "is not named by the allocation that it is to replace";
+    if (next.quota_limit_reached().empty() != next.quota_needs().empty())
+        return "does not say how much of which quota it needs";
+    if (next.triggered_by() == "alloc-reschedule" &&
+        std::ranges::any_of(plan.records.waiting, [&](const auto& other) {
+            return other->id() != own.id() && other->status() == "pending" &&
+                   other->wait_until() == next.wait_until();
+        }))
+        return "repeats one that is waiting already";
+    const auto is_outdated = [&](const Instance& one) {
+        return one.is_wanted() && !plan.stops(one) && !plan.records.is_current(one);
+    };
+    if (next.triggered_by() == "rolling-update" &&
+        (std::ranges::none_of(plan.records.instances, is_outdated) &&
+         std::ranges::none_of(plan.placed, is_outdated)))
+        return "has nothing left to update";
+    if (next.status() == "blocked" && !is_per_node(*plan.records.job) &&
+        !next.escaped_computed_class() && has_unique_constraint(*plan.records.job, own) &&
+        std::ranges::all_of(plan.records.instances,
+                            [&](const Instance& one) { return plan.records.is_current(one); }))
+        return "relies on node classes, although a constraint names single nodes";
     if (next.previous_eval() != own.id()) return "does not name its predecessor";
     if (next.job_id() != own.job_id() || next.namespace_() != own.namespace_() ||
         next.type() != own.type() || next.priority() != own.priority())
@@ -221,7 +241,6 @@ bool leaves_update_behind(const PlanCase& plan) {
 
 void review_explanation(const PlanCase& plan, Findings& findings) {
     if (!plan.records.should_run()) return;
-    const schema::Job& job = *plan.records.job;
     const schema::Evaluation& evaluation = plan.output.evaluation();
     const auto note = [&](const std::string& subject, const std::string& violation) {
         findings.push_back(
@@ -234,18 +253,6 @@ void review_explanation(const PlanCase& plan, Findings& findings) {
     }
     for (const auto& failure : evaluation.failed_tg_allocs())
         note("the failure of group " + failure.key(), wrong_failure(plan, failure));
-    for (const schema::TaskGroup& group : job.task_groups()) {
-        if (is_per_node(job)) break;
-        const auto& all = evaluation.queued_allocations();
-        const auto queued = std::ranges::find(all, group.name(), &schema::IntPair::key);
-        note("group " + group.name(),
-             queued == all.end() || queued->value() != unplaced_in(evaluation, group.name())
-                 ? "has a wrong number of queued allocations"
-                 : "");
-    }
-    for (const auto& shown : evaluation.plan_annotations().desired_tg_updates())
-        note("the plan of group " + shown.group() + " miscounts its",
-             wrong_annotation(plan, shown));
     for (const schema::Evaluation& next : plan.output.created()) {
         note("the " + next.triggered_by() + " evaluation", wrong_follow_up(plan, next));
         const auto has_class = [&](const schema::BoolPair& listed) {

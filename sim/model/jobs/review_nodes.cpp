@@ -86,9 +86,44 @@ private:
     void judge_choice(const Instance& one, const Instance* previous, const Host& host) {
         if (!one->preempted_allocations().empty()) {
             note(Finding::preemption, one, needless_eviction(one, host));
-        } else if (!is_per_node(*one.job) && !has_absent_rival_) {
+        } else if (is_per_node(*one.job) && !has_absent_rival_) {
+            note(Finding::explanation, one, wrong_packing_score(one, host));
+        } else if (!has_absent_rival_) {
             note(Finding::preference, one, better_node(one, previous, host));
+            note(Finding::explanation, one, miscounted_refusals(one));
         }
+    }
+
+    // A system job has no choice of nodes, but shows how well it packs each.
+    [[nodiscard]] std::string wrong_packing_score(const Instance& one, const Host& host) const {
+        const PlacementRequest request = request_of(one);
+        const ScoreRules rules{plan_.settings.scheduler_algorithm() != "spread", {}};
+        const auto own = Scorer{fleet_, request, rules}.score_of(host);
+        const auto& shown = one->metrics().score_meta_data();
+        return own && !host.has_stopping && !shown.empty() &&
+                       std::abs(shown[0].norm_score() - *own) > score_tolerance
+                   ? "scores " + std::to_string(*own) + ", but shows " +
+                         std::to_string(shown[0].norm_score())
+                   : "";
+    }
+
+    // A placement that has looked at every node says how many of them could not take it.
+    [[nodiscard]] std::string miscounted_refusals(const Instance& one) const {
+        const PlacementRequest request = request_of(one);
+        const schema::AllocMetric& metrics = one->metrics();
+        std::int64_t nodes = 0, least = 0, most = 0;
+        for (const Host& host : fleet_.hosts) {
+            if (!takes_work(*host.node) || !is_in_reach(request.job, *host.node)) continue;
+            const Fit::Answer answer = fits_on(fleet_, host, request).answer;
+            ++nodes;
+            least += answer == Fit::no ? 1 : 0;
+            most += answer != Fit::yes || host.has_stopping ? 1 : 0;
+        }
+        const std::int64_t shown = metrics.nodes_filtered() + metrics.nodes_exhausted();
+        return nodes == metrics.nodes_evaluated() && (shown < least || shown > most)
+                   ? "counts " + std::to_string(shown) + " nodes as unfit, and not " +
+                         std::to_string(least)
+                   : "";
     }
 
     void judge_fit(const Instance& one, const Host& host) {

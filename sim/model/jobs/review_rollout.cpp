@@ -1,5 +1,6 @@
 // Judges a plan's updates and its changes to deployments. See plan_review.hpp.
 #include <algorithm>
+#include <set>
 
 #include "sim/model/jobs/failures.hpp"
 #include "sim/model/jobs/plan_review.hpp"
@@ -41,6 +42,9 @@ std::string wrong_start(const PlanCase& plan, const schema::TaskGroup& group) {
         own->progress_deadline() != update.progress_deadline())
         return "gets a deployment that differs from its update block";
     if (outdated == 0) return {};
+    if (!is_per_node(job) && update.progress_deadline() > 0 && !job.has_multiregion() &&
+        own->require_progress_by() != plan.now.value() + update.progress_deadline())
+        return "is updated without a progress deadline";
     const std::int64_t canaries =
         is_per_node(job)
             ? std::min<std::int64_t>((outdated * update.canary() + 99) / 100, update.max_parallel())
@@ -79,6 +83,69 @@ std::string early_success(const PlanCase& plan, const schema::TaskGroup& group) 
     return healthy < std::min(progress->desired_total(), group.count())
                ? "succeeds with too few healthy allocations"
                : "";
+}
+
+// A canary takes the name of an allocation that it is to replace, so that no name is skipped.
+std::string misnamed_canary(const PlanCase& plan, const schema::TaskGroup& group) {
+    std::set<std::string> free_names, canary_names;
+    for (const Instance& one : plan.records.instances_of(group)) {
+        if (one.is_canary() && plan.records.is_current(one)) canary_names.insert(one->name());
+        if (one.is_live() && !one.is_canary() && !plan.stops(one) && !away_since(one) &&
+            !plan.records.is_current(one) && index_in(one->name()) < group.count() &&
+            !has_same_tasks(*one.job, *plan.records.job, group.name()))
+            free_names.insert(one->name());
+    }
+    const Instance* highest = nullptr;
+    for (const Instance& one : plan.placed) {
+        if (!one.is_canary() || one->task_group() != group.name() ||
+            !canary_names.insert(one->name()).second)
+            continue;
+        if (highest == nullptr || index_in(one->name()) > index_in((*highest)->name()))
+            highest = &one;
+    }
+    const auto is_skipped = [&](const std::string& name) {
+        return !canary_names.contains(name) && index_in(name) < index_in((*highest)->name());
+    };
+    return highest != nullptr && plan.output.evaluation().failed_tg_allocs().empty() &&
+                   std::ranges::any_of(free_names, is_skipped)
+               ? "skips a name with its canary " + (*highest)->name()
+               : "";
+}
+
+// The deployment of a system job counts each node that has its version, or has room for it.
+std::string low_total(const PlanCase& plan, const schema::TaskGroup& group) {
+    const schema::Deployment* const deployment = plan.output.plan().has_deployment()
+                                                     ? &plan.output.plan().deployment()
+                                                     : plan.records.deployment.get();
+    if (deployment == nullptr || deployment->status() != "running") return {};
+    const auto& groups = deployment->task_groups();
+    const auto own = std::ranges::find(groups, group.name(), &schema::DeploymentState::group);
+    if (own == groups.end()) return {};
+    std::set<std::string> nodes;
+    for (const Instances* const list : {&plan.records.instances, &plan.placed, &plan.updated}) {
+        for (const Instance& one : *list) {
+            const Host* const host = plan.fleet.host_of(one);
+            if (one->task_group() != group.name() || !one.is_live() || plan.stops(one) ||
+                away_since(one) || host == nullptr || !takes_work(*host->node))
+                continue;
+            const bool is_outdated =
+                !plan.records.is_current(one) && !awaits_promotion(*own) &&
+                plan.output.evaluation().failed_tg_allocs().empty() &&
+                suits(*host->node, *plan.records.job, group).answer == Fit::yes;
+            if (one->deployment_id() == deployment->id() || is_outdated) nodes.insert(host->id());
+        }
+    }
+    return own->desired_total() < std::ssize(nodes) ? "has a deployment that misses a node" : "";
+}
+
+// A newer version ends the deployment of an earlier one.
+bool leaves_old_deployment(const PlanCase& plan) {
+    if (plan.records.deployments.empty()) return false;
+    const schema::Deployment& latest = *plan.records.deployments.back();
+    return latest.job_version() < plan.records.job->version() &&
+           (latest.status() == "running" || latest.status() == "paused") &&
+           std::ranges::count(plan.output.plan().deployment_updates(), latest.id(),
+                              &schema::DeploymentStatusUpdate::deployment_id) == 0;
 }
 
 // Without a deployment, a system job replaces max_parallel allocations in each `stagger`.
@@ -122,6 +189,12 @@ void review_rollout(const PlanCase& plan, Findings& findings) {
              plan.output.plan().deployment().eval_priority() == records.job->priority()
                  ? ""
                  : "has the priority of an earlier version");
+    if (plan.output.plan().has_deployment() && records.deployment)
+        note("the deployment", plan.output.plan().deployment().SerializeAsString() ==
+                                       records.deployment->SerializeAsString()
+                                   ? "is written without a change"
+                                   : "");
+    note("the plan", leaves_old_deployment(plan) ? "leaves an outdated deployment active" : "");
     for (const Instance& after : plan.updated) {
         if (!plan.judges(after)) continue;
         const Instance& before = *records.find(after->id());
@@ -135,6 +208,9 @@ void review_rollout(const PlanCase& plan, Findings& findings) {
         if (records.job->type() == "system" && !records.deployment &&
             !plan.output.plan().has_deployment())
             note("group " + group.name(), ignored_stagger(plan, group));
+        if (records.job->type() == "system") note("group " + group.name(), low_total(plan, group));
+        if (records.job->type() == "service")
+            note("group " + group.name(), misnamed_canary(plan, group));
         if (records.deployment_is("successful"))
             note("group " + group.name(), needless_repetition(plan, group));
         for (const auto& update : plan.output.plan().deployment_updates()) {

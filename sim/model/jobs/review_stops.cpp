@@ -25,6 +25,23 @@ std::int64_t running_since(const Instance& one) {
     return first;
 }
 
+// Returns the score of the best node when the allocation was placed.
+std::optional<double> best_score(const Instance& one) {
+    const auto& shown = one->metrics().score_meta_data();
+    if (shown.empty()) return std::nullopt;
+    return std::ranges::max(shown, {}, &schema::NodeScoreMeta::norm_score).norm_score();
+}
+
+// The original wins a tie, and so does one that runs against a replacement that does not.
+bool may_lose_by_score(const Instance& one, const Instance& rival, bool is_original) {
+    const Instance &original = is_original ? one : rival, &replacement = is_original ? rival : one;
+    const auto old_score = best_score(original), new_score = best_score(replacement);
+    if (!old_score || !new_score) return true;
+    const bool replacement_wins =
+        *new_score > *old_score && (replacement.is("running") || !original.is("running"));
+    return replacement_wins == is_original;
+}
+
 // Both allocations have the same name, so only one of them may stay.
 bool may_lose(const Instance& one, const Instance& rival, const std::string& strategy) {
     if (rival.is("complete")) return rival.job->type() == "batch";
@@ -35,7 +52,8 @@ bool may_lose(const Instance& one, const Instance& rival, const std::string& str
     if (is_original == away_since(rival).has_value()) return true;
     if (strategy == "keep_original") return !is_original;
     if (strategy == "keep_replacement") return is_original;
-    if (strategy != "longest_running" || running_since(one) == 0) return true;
+    if (strategy != "longest_running") return may_lose_by_score(one, rival, is_original);
+    if (running_since(one) == 0) return true;
     return running_since(rival) != 0 && running_since(rival) <= running_since(one);
 }
 
@@ -92,6 +110,10 @@ bool has_cause(const PlanCase& plan, const Instance& one) {
         if (!competes || rival->id() == one->id() || rival->name() != one->name() ||
             rival.is_canary() != one.is_canary())
             continue;
+        // The choice between two allocations of one version waits until the node has returned.
+        if (plan.fleet.host_of(one)->node->status() == "disconnected" && rival.is_live() &&
+            rival.job->version() == one.job->version())
+            continue;
         if (may_lose(one, rival, group->disconnect().reconcile())) return true;
     }
     return !one.is_canary() && is_surplus(plan, one, *group);
@@ -111,14 +133,23 @@ std::string stated_reason(const PlanCase& plan, const Instance& one) {
 
 void review_stops(const PlanCase& plan, Findings& findings) {
     // A node that is down will not report the end of what it was told to stop.
-    std::set<std::string> lost;
+    std::set<std::string> lost, stopped;
     for (const auto& node : plan.output.plan().stops()) {
         for (const schema::Allocation& one : node.allocations()) {
+            stopped.insert(one.id());
             if (one.client_status() == "lost") lost.insert(one.id());
         }
     }
     for (const Instance& one : plan.records.instances) {
         const Host* const host = plan.fleet.host_of(one);
+        const bool is_rescheduled = one.is("failed") && plan.reschedules(one);
+        const bool is_drained = one.is_live() && one.must_migrate() && one.is_canary() &&
+                                !away_since(one) && host != nullptr &&
+                                host->node->status() == "ready";
+        if (one.is_wanted() && (is_rescheduled || is_drained))
+            findings.push_back({Finding::count, stopped.contains(one->id())
+                                                    ? ""
+                                                    : "the plan does not stop " + one.text()});
         if (one.is_wanted() || one.has_ended() || plan.records.group_for(one) == nullptr ||
             host == nullptr || host->node->status() != "down")
             continue;

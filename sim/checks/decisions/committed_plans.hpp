@@ -1,0 +1,33 @@
+// Compares what the leader commits of a plan with what the scheduler has computed. The leader may
+// leave out what no longer fits, but not so that the rest breaks a promise.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "engine/schema/entry.pb.h"
+
+namespace drover::sim {
+
+struct Commit;
+class World;
+
+class CommittedPlans {
+public:
+    void computed(World& world, const std::string& evaluation, std::uint64_t view_index,
+                  const schema::Plan& plan);
+    void check(const Commit& commit);
+
+private:
+    struct Computed {
+        std::uint64_t view_index{};
+        std::shared_ptr<const schema::Plan> plan;  // null if the cluster was too large to keep it
+    };
+
+    // An evaluation is planned again after a rejection, perhaps before its first entry commits.
+    std::map<std::string, std::vector<Computed>> by_evaluation_;
+};
+
+}  // namespace drover::sim
