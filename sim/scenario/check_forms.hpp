@@ -32,6 +32,7 @@ inline constexpr std::array check_forms{
     CheckForm{"election-safety", Class::safety},
     CheckForm{"event-stream", Class::safety},
     CheckForm{"failover", Class::safety},
+    CheckForm{"registration", Class::safety},
     CheckForm{"feature-level", Class::safety},
     CheckForm{"final-end", Class::safety},
     CheckForm{"finished-work", Class::safety},

@@ -139,8 +139,10 @@ void AgentMonitor::take_response(const NodeProcess& node, const client::Response
         session_.answered_at = now_;
         session_.agent.heartbeat_ttl = std::max(session_.agent.heartbeat_ttl, heartbeat->ttl);
         has_contact_ = true;
-        if (!heartbeat->is_registration)
+        if (!heartbeat->is_registration) {
             follow_catalog_epoch(input.response->node_written().catalog_epoch());
+            follow_node_status(input.response->node_written().status());
+        }
     }
     const schema::AllocationList* const list = session_.contact.list_in(input);
     if (list == nullptr) return;
@@ -157,6 +159,18 @@ void AgentMonitor::follow_catalog_epoch(std::uint64_t epoch) {
     for (auto& [id, tracked] : memory_.allocations) {
         task_model::Allocation& allocation = tracked.allocation;
         if (allocation.has_registered_services && !allocation.may_end(now_))
+            allocation.report_due = std::min(allocation.report_due, now_);
+    }
+}
+
+// "A node that returns is `initializing` ... until it has reported the ones that it has." A report
+// since the last heartbeat may have done that already.
+void AgentMonitor::follow_node_status(const std::string& status) {
+    const Instant previous = std::exchange(session_.status_heard_at, now_);
+    if (status != "initializing" || session_.contact.has_reported_since(previous)) return;
+    for (auto& [id, tracked] : memory_.allocations) {
+        task_model::Allocation& allocation = tracked.allocation;
+        if (allocation.any_task(&task_model::Task::serves) && !allocation.may_end(now_))
             allocation.report_due = std::min(allocation.report_due, now_);
     }
 }
@@ -202,6 +216,7 @@ void AgentMonitor::stepped(World& world, const NodeProcess& node,
     const AgentStep step{inputs_, effects, list_, node.fingerprinted()};
     session_.pacing.judge(world, node, step, now_);
     session_.calls.judge(world, node, step, now_);
+    session_.registrations.judge(world, node, step);
     session_.files.judge(world, node, step, now_, session_.contact.connected_since());
     task_model::StepContext context{now_, wall_, session_.agent};
     for (auto next = memory_.allocations.begin(); next != memory_.allocations.end();) {

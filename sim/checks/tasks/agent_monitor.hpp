@@ -5,6 +5,7 @@
 
 #include "sim/checks/tasks/call_pacing.hpp"
 #include "sim/checks/tasks/file_retention.hpp"
+#include "sim/checks/tasks/registrations.hpp"
 #include "sim/checks/tasks/request_pacing.hpp"
 #include "sim/checks/tasks/server_contact.hpp"
 #include "sim/model/tasks/history.hpp"
@@ -41,8 +42,10 @@ private:
         task_model::Agent agent{};
         ServerContact contact{};
         Instant answered_at{};
+        Instant status_heard_at{};
         RequestPacing pacing{};
         CallPacing calls{};
+        Registrations registrations{};
         FileRetention files{};
         std::uint64_t catalog_epoch{};
         int unstored_contacts{};  // in a row
@@ -63,6 +66,7 @@ private:
     void judge_stored_contact(World& world, const NodeProcess& node,
                               std::span<const client::Effect> effects);
     void follow_catalog_epoch(std::uint64_t epoch);
+    void follow_node_status(const std::string& status);
     void follow_write(const NodeProcess& node, std::span<const client::Effect> effects);
 
     bool follows_every_job_;

@@ -133,6 +133,8 @@ private:
     }
     void take(const client::TaskProgress& input) {
         Task* const task = launched_task(input.key);
+        if (task != nullptr && input.event_type.empty())
+            task->expect_event("Driver or Downloading Artifacts");
         if (task != nullptr && input.message.starts_with("Missing: "))
             task->process.lacks_data_since = std::min(task->process.lacks_data_since, now_);
     }
@@ -336,6 +338,7 @@ private:
     void judge_probe_of(const client::RunProbe& probe) {
         if (probe.key.allocation != id_) return;
         const client::CheckTarget& target = *probe.target;
+        context_.require(Rule::start, !target.id.empty(), "a check has no ID");
         const bool asks_consul = target.consul_cluster && target.check.type() != "script";
         judge_probe(allocation_,
                     {target.id, target.owner, target.service, target.check, probe.key.number,

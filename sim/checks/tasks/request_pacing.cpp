@@ -120,6 +120,8 @@ const char* RequestPacing::sent(const client::SendRequest& effect, Instant now) 
     if (request.body_case() == schema::Request::BODY_NOT_SET ||
         (request.has_query() && request.query().kind_case() == schema::Query::KIND_NOT_SET))
         return "sends an empty request";
+    if (request.query().min_index() != 0 && request.query().wait_ns() == 0)
+        return "sends a blocking query without a wait";
     if (request.has_register_node()) reported_.clear();
     if (repeats_needlessly(request, now))
         return "repeats a report that the servers have acknowledged";

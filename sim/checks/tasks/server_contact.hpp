@@ -61,6 +61,8 @@ public:
                          is_registering_};
     }
 
+    // A report that is still open counts too.
+    [[nodiscard]] bool has_reported_since(Instant time) const { return reported_at_ >= time; }
     // Since then, nothing has kept the agent from sending a report.
     [[nodiscard]] Instant connected_since() const {
         return std::max({registered_at_, listed_at_, reported_at_});

@@ -18,8 +18,13 @@ bool is_complete(const Task& task, const schema::TaskEvent& event) {
     };
     const std::string& type = event.type();
     if (type.empty() || event.time() == 0 || event.display_message().empty()) return false;
+    if (type != "Task hook failed" && event.fails_task() != repeats("fails_task", "true"))
+        return false;
+    if (type == "Waiting") return repeats("message", event.message());
+    if (type.starts_with("Plugin became") && !task.block->has_csi_plugin_config()) return false;
     if (type == "Terminated")
-        return repeats("exit_code", std::to_string(event.exit_code())) &&
+        return detail_of(event, "exit_message") == event.message() &&
+               repeats("exit_code", std::to_string(event.exit_code())) &&
                repeats("signal", std::to_string(event.signal())) &&
                !detail_of(event, "oom_killed").empty();
     if (type == "Restarting")

@@ -53,6 +53,7 @@ void NodeLink::start(const World& world, std::uint32_t first_server) {
 void NodeLink::stop(World& world) {
     failover_.reset();
     questions_.clear();
+    failed_.clear();
     world.requests.asker_crashed(world, world.endpoint_of_node(node_));
 }
 
@@ -107,12 +108,21 @@ void NodeLink::carry_out(World& world, const Failover::Effects& effects) {
 void NodeLink::send(World& world, const Failover::Send& attempt) {
     Question& question = questions_.at(attempt.id);
     question.is_query = attempt.request->has_query();
+    question.is_watch =
+        attempt.request->query().has_node_work() && attempt.request->query().min_index() != 0;
     question.server = attempt.server;
     if (question.attempt) world.marks.add("node.failed_over");
     if (std::exchange(question.may_have_arrived, true) && !question.is_query)
         require(world, false,
                 "sends a write to " + attempt.server + " that another server may have received");
     require(world, question.tried.insert(attempt.server).second, "tries a server twice");
+    const auto is_better = [&](const ServerProcess& server) {
+        const std::string address = first_address(server.number());
+        return !failed_.contains(address) && !question.tried.contains(address);
+    };
+    require(world,
+            !failed_.contains(attempt.server) || std::ranges::none_of(world.servers, is_better),
+            "prefers a server that has failed");
     const OnAnswer done = [node = node_, attempt](World& later, const Answer& answer) {
         later.nodes[node].when_awake(later, [attempt, answer](World& last, NodeProcess& same) {
             same.link.complete(last, attempt, answer);
@@ -134,6 +144,17 @@ void NodeLink::complete(World& world, const Failover::Send& attempt, const Answe
     const bool has_fallen_silent =
         !answer.response && !answer.never_sent && question->second.server == attempt.server;
     const Failover::RequestId first_new = next_id_;
+    const bool is_leaderless =
+        answer.response &&
+        static_cast<Errc>(answer.response->failure().code()) == Errc::no_leader &&
+        answer.response->has_failure();
+    if (is_leaderless || (!answer.response && question->second.server == attempt.server)) {
+        if (server_at(world, attempt.server) &&
+            first_address(*server_at(world, attempt.server)) == attempt.server)
+            failed_.insert(attempt.server);
+    } else if (answer.response) {
+        failed_.erase(attempt.server);
+    }
     Failover::Effects effects;
     if (answer.response) {
         failover_->answered(attempt.id, attempt.server, with_volume_secrets(answer.response),
@@ -142,10 +163,11 @@ void NodeLink::complete(World& world, const Failover::Send& attempt, const Answe
         failover_->failed(attempt.id, attempt.server, "no answer", answer.never_sent, effects);
     }
     carry_out(world, effects);
-    if (!has_fallen_silent) return;
+    if (!has_fallen_silent && !is_leaderless) return;
     // Otherwise a blocking query would wait there for minutes.
     for (const auto& [id, other] : questions_) {
-        if (id < first_new && other.is_query && other.server == attempt.server)
+        if (id < first_new && (is_leaderless ? other.is_watch : other.is_query) &&
+            other.server == attempt.server)
             require(world, has_tried_all(world, other.tried),
                     "leaves a query with a server that has failed");
     }

@@ -36,7 +36,7 @@ private:
         OnAnswer on_answer;
         std::optional<std::uint64_t> attempt{};  // its id in World::requests
         bool may_have_arrived{};
-        bool is_query{};
+        bool is_query{}, is_watch{};
         std::string server{};  // of the open attempt
         std::set<std::string> tried{};
     };
@@ -49,6 +49,7 @@ private:
     std::uint32_t node_;
     std::optional<Failover> failover_;
     std::map<Failover::RequestId, Question> questions_;
+    std::set<std::string> failed_;  // configured addresses, until they answer again
     Failover::RequestId next_id_{1};
 };
 
