@@ -9,7 +9,7 @@ namespace drover::sim {
 namespace {
 
 // Each kind of client is a trait of the cluster.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 11> client_patterns{{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 12> client_patterns{{
     {"cas-register", "count: <2|3>, keys: <1|2>, rate: 1/<200..2000>ms"},
     {"watcher", "count: <2|8|10>, rate: 1/<2..8>s"},
     {"subscriber", "count: 2, rate: 1/<1..4>s"},
@@ -21,6 +21,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 11> client_p
     {"administrator", "rate: 1/<4..20>s"},
     {"volume-operator", "rate: 1/<1..6>s"},
     {"csi-operator", "rate: 1/<1..4>s"},
+    {"csi-administrator", "rate: 1/<4..20>s"},
 }};
 
 // Patterns leave empty lines, and a comma after the last key of a mapping.
@@ -60,6 +61,8 @@ std::string draw_scenario(const Scenario& swarm, std::uint64_t seed) {
         cluster.traits.contains("current") &&
         storage.percent(cluster.traits.contains("restores") ? 50 : 30))
         cluster.traits.insert(storage.text("<volume|csi|csi>-operator"));
+    if (cluster.traits.contains("csi-operator") && drawer("csi administrator").percent(50))
+        cluster.traits.insert("csi-administrator");
     // A scenario opens with one handover, so the trio joins only those that have no other.
     if (meets(cluster.traits, "current,!singleton,!csi-operator,!import") &&
         drawer("trio").percent(cluster.traits.contains("slow plans") ? 80 : 15))

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/schema/pairs.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/state/rules/csi.hpp"
 #include "sim/script/workloads/workload.hpp"
@@ -36,6 +37,8 @@ schema::CsiVolume csi_volume_with_all_modes(const schema::Job& job, const std::s
 
 CsiOperators::CsiOperators(const Scenario& scenario, const Prng& root)
     : prng_{root.stream("csi operators")}, clients_{clients_of(scenario.clients, "csi-operator")} {
+    for (const ClientLoad& client : clients_of(scenario.clients, "csi-administrator"))
+        clients_.push_back(client);
     for (const JobLoad& load : scenario.jobs) {
         if (!load.spec || clients_.empty()) continue;
         for (const schema::TaskGroup& group : load.spec->task_groups()) {
@@ -49,21 +52,22 @@ CsiOperators::CsiOperators(const Scenario& scenario, const Prng& root)
 }
 
 void CsiOperators::start(World& world) {
-    for (const ClientLoad& client : clients_)
-        world.after(client.interval, [interval = client.interval](World& later) {
-            later.part<CsiOperators>().act(later, interval);
-        });
+    for (const ClientLoad& client : clients_) act_after(world, client.interval, client);
 }
 
-void CsiOperators::act(World& world, Duration interval) {
+void CsiOperators::act_after(World& world, Duration delay, const ClientLoad& client) {
+    world.after(delay, [client](World& later) { later.part<CsiOperators>().act(later, client); });
+}
+
+void CsiOperators::act(World& world, const ClientLoad& client) {
     const bool is_working = !world.part<Workload>().stopped() && !world.part<Workload>().resting();
     world.part<SimulatedStorage>().set_faults(is_working);
-    world.after(prng_.between(Duration{}, interval * 2),
-                [interval](World& later) { later.part<CsiOperators>().act(later, interval); });
+    act_after(world, prng_.between(Duration{}, client.interval * 2), client);
     if (world.most_advanced() == nullptr || world.nodes.empty()) return;
     detach_where_asked(world);
     if (!is_working) return;
-    if (!wanted_.empty() && !plugins_.empty()) change_a_volume(world);
+    if (!wanted_.empty() && !plugins_.empty())
+        client.kind == "csi-operator" ? change_a_volume(world) : register_a_volume(world);
     NodeProcess& node = world.nodes[prng_.below(world.nodes.size())];
     if (prng_.chance(1, 10)) node.plugin.disturb(world, node, prng_);
 }
@@ -81,6 +85,52 @@ void CsiOperators::change_a_volume(World& world) {
     volume.set_requested_capacity_min(static_cast<std::int64_t>(prng_.below(requests_)));
     if (prng_.chance(1, 3)) request.set_kind(schema::CsiRequest::DELETE);
     send(world, request);
+}
+
+void CsiOperators::register_a_volume(World& world) {
+    const schema::CsiRequest request = draw_registration(world.most_advanced()->view());
+    // Storage that is local to a node exists only where it was created.
+    if (!request.volume().plugin_id().starts_with("local")) send(world, request);
+}
+
+// The servers must refuse most of the changes to a stored volume.
+schema::CsiRequest CsiOperators::draw_registration(const state::StateView& view) {
+    schema::CsiRequest request;
+    schema::CsiVolume& volume = *request.mutable_volume() = wanted_[prng_.below(wanted_.size())];
+    volume.set_name(volume.id() + "-" + std::to_string(++requests_));
+    volume.set_plugin_id(plugins_[prng_.below(plugins_.size())]);
+    add_sample_pair(*volume.mutable_context());
+    const auto stored = view.find<state::CsiVolumes>(state::CsiVolumes::key(volume));
+    request.set_kind(schema::CsiRequest::REGISTER);
+    if (!stored) return request;
+    switch (prng_.below(8)) {
+        case 0:
+            volume.set_external_id(stored->external_id());
+            volume.set_id(volume.id() + "-alias");
+            if (!view.find<state::CsiVolumes>(state::CsiVolumes::key(volume))) break;
+            [[fallthrough]];
+        case 1:
+            request.set_kind(schema::CsiRequest::DEREGISTER);
+            break;
+        case 2:
+            volume.set_external_id(volume.id() + "-other");
+            break;
+        case 3:
+            prng_.chance(1, 2) ? volume.set_clone_id("other") : volume.set_snapshot_id("other");
+            break;
+        case 4:
+            schema::add_pair(*volume.mutable_parameters(), "tier", "other");
+            break;
+        case 5:
+            volume.set_requested_capacity_max(stored->capacity() / 2);
+            break;
+        case 6:
+            volume.mutable_requested_capabilities()->RemoveLast();
+            break;
+        default:
+            volume.set_external_id(stored->external_id());
+    }
+    return request;
 }
 
 // Sends a request that changes no volume.

@@ -1,10 +1,12 @@
 // Clients that create, expand and delete the CSI volumes that the scenario's jobs request. While
-// they work, all kinds of plugins have faults.
+// they work, all kinds of plugins have faults. Administrators register and deregister those
+// volumes.
 #pragma once
 
 #include <vector>
 
 #include "engine/schema/csi.pb.h"
+#include "engine/state/view.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/world/observer.hpp"
 
@@ -16,8 +18,11 @@ public:
     void start(World& world) override;
 
 private:
-    void act(World& world, Duration interval);
+    static void act_after(World& world, Duration delay, const ClientLoad& client);
+    void act(World& world, const ClientLoad& client);
     void change_a_volume(World& world);
+    void register_a_volume(World& world);
+    [[nodiscard]] schema::CsiRequest draw_registration(const state::StateView& view);
     void inquire(World& world, schema::CsiRequest request);
     void detach_where_asked(World& world);
     void send(World& world, const schema::CsiRequest& request);
