@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/schema/objects/failure.hpp"
 #include "engine/schema/request.pb.h"
 #include "engine/schema/server.pb.h"
 #include "sim/world/world.hpp"
@@ -21,6 +22,12 @@ std::optional<std::uint32_t> server_at(const World& world, const std::string& ad
             return server.number();
     }
     return std::nullopt;
+}
+
+bool is_configured(const World& world, const std::string& address) {
+    return std::ranges::any_of(world.servers, [&](const ServerProcess& server) {
+        return first_address(server.number()) == address;
+    });
 }
 
 // "The configured addresses always remain as a fallback."
@@ -145,15 +152,15 @@ void NodeLink::complete(World& world, const Failover::Send& attempt, const Answe
         !answer.response && !answer.never_sent && question->second.server == attempt.server;
     const Failover::RequestId first_new = next_id_;
     const bool is_leaderless =
-        answer.response &&
-        static_cast<Errc>(answer.response->failure().code()) == Errc::no_leader &&
-        answer.response->has_failure();
-    if (is_leaderless || (!answer.response && question->second.server == attempt.server)) {
-        if (server_at(world, attempt.server) &&
-            first_address(*server_at(world, attempt.server)) == attempt.server)
-            failed_.insert(attempt.server);
-    } else if (answer.response) {
+        answer.response && schema::has_failed_with(*answer.response, Errc::no_leader);
+    // A server of another region is of no more use than one that does not answer.
+    const bool has_served =
+        answer.response && !answer.response->failure().message().starts_with("No path to region");
+    if (has_served && !is_leaderless) {
         failed_.erase(attempt.server);
+    } else if (is_configured(world, attempt.server) &&
+               (is_leaderless || question->second.server == attempt.server)) {
+        failed_.insert(attempt.server);
     }
     Failover::Effects effects;
     if (answer.response) {
