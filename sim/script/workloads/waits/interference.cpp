@@ -33,6 +33,7 @@ std::optional<std::string> job_changed_by(const World& world, const schema::Requ
         case schema::Request::kSetSchedulerConfiguration:
         case schema::Request::kUpsertQuota:
         case schema::Request::kDeleteEvaluations:
+        case schema::Request::kCollectGarbage:
         case schema::Request::kRestoreSnapshot:
             return "";
         default:
