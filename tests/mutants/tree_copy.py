@@ -37,8 +37,7 @@ def write_copy(copy: Path, texts: dict[str, str], left_out: tuple[str, ...] = ()
 
 # Where a build stands in its source decides whether the compiler cache knows it.
 def build(copy: Path, jobs: str) -> None:
-    # A hunt runs for much longer than the build, so the compiler inlines fully.
-    subprocess.run(["cmake", "--preset", "dev", "--fresh", "-DDROVER_INLINE_THRESHOLD="], cwd=copy, check=True, stdout=subprocess.DEVNULL)
+    subprocess.run(["cmake", "--preset", "dev", "--fresh"], cwd=copy, check=True, stdout=subprocess.DEVNULL)
     subprocess.run([copy / "tests/unity/build", "dev", jobs, "sim"], check=True, stdout=sys.stderr)
 
 
