@@ -2,7 +2,7 @@
 # the node may go back to the one that failed first.
 format: sim/1
 name: node-retries-its-oldest-failure-after-swapped-disks
-seed: 829583319
+seeds: 1..12
 budget:
   sim: 7200s
   events: 20000000

@@ -48,3 +48,5 @@ timeline:
 phases:
   - {name: chaos, for: 131s}
   - {name: liveness, converge: 90m}
+check:
+  sometimes: ["mark(garbage.collected) && !job.exists(web)"]
