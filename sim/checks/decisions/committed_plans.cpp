@@ -1,10 +1,9 @@
 #include "sim/checks/decisions/committed_plans.hpp"
 
-#include <set>
+#include <algorithm>
 
 #include "sim/checks/decisions/commit.hpp"
 #include "sim/checks/decisions/plan_checker.hpp"
-#include "sim/checks/sampling/sampler.hpp"
 
 namespace drover::sim {
 namespace {
@@ -57,11 +56,12 @@ const char* wrong_part(const schema::PlanResult& result, const schema::Plan& com
 
 }  // namespace
 
-void CommittedPlans::computed(World& world, const std::string& evaluation, std::uint64_t view_index,
-                              const schema::Plan& plan) {
+void CommittedPlans::computed(const std::string& evaluation, std::uint64_t view_index,
+                              const schema::Plan* plan) {
     std::vector<Computed>& plans = by_evaluation_[evaluation];
     if (plans.size() == plans_kept) plans.erase(plans.begin());
-    plans.push_back({view_index, is_small(world) ? std::make_shared<schema::Plan>(plan) : nullptr});
+    plans.push_back(
+        {view_index, plan != nullptr ? std::make_shared<schema::Plan>(*plan) : nullptr});
 }
 
 void CommittedPlans::check(const Commit& commit) {

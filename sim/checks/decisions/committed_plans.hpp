@@ -12,18 +12,18 @@
 namespace drover::sim {
 
 struct Commit;
-class World;
 
 class CommittedPlans {
 public:
-    void computed(World& world, const std::string& evaluation, std::uint64_t view_index,
-                  const schema::Plan& plan);
+    // `plan` is null if the sampler has left it out.
+    void computed(const std::string& evaluation, std::uint64_t view_index,
+                  const schema::Plan* plan);
     void check(const Commit& commit);
 
 private:
     struct Computed {
         std::uint64_t view_index{};
-        std::shared_ptr<const schema::Plan> plan;  // null if the cluster was too large to keep it
+        std::shared_ptr<const schema::Plan> plan;
     };
 
     // An evaluation is planned again after a rejection, perhaps before its first entry commits.

@@ -175,12 +175,12 @@ void PlanChecker::step_begins(World& world, const ServerProcess& server,
             continue;
         }
         failed_jobs_.erase(job);
-        committed_.computed(world, evaluation.id(), order.mapped().view.applied_index(),
-                            result->output->plan());
         const bool is_touched = world.part<Sampler>().touches_job(job.id);
-        world.part<ModelReader>().sample(world, "plans", is_touched, [&] {
+        const bool is_judged = world.part<ModelReader>().sample(world, "plans", is_touched, [&] {
             return review(world, order.mapped(), *result->output, is_touched);
         });
+        committed_.computed(evaluation.id(), order.mapped().view.applied_index(),
+                            is_judged ? &result->output->plan() : nullptr);
     }
 }
 

@@ -343,7 +343,8 @@ ClientLoad read_client(Section& section) {
     client.kind = section.required_text("kind");
     (void)section.choice("kind", {"cas-register", "watcher", "subscriber", "token-holder",
                                   "lock-holder", "variable-writer", "operator", "administrator",
-                                  "volume-operator", "csi-operator", "csi-administrator", "tenant", "wait-operator"});
+                                  "volume-operator", "csi-operator", "csi-administrator", "tenant",
+                                  "wait-operator"});
     if (client.kind != "cas-register" && client.kind != "variable-writer" && section.has("keys"))
         section.refuse("keys", "only with kind cas-register or variable-writer");
     if (client.kind != "wait-operator" && section.has("older_than"))
