@@ -19,6 +19,10 @@ public:
     void computed(const std::string& evaluation, std::uint64_t view_index,
                   const schema::Plan* plan);
     void check(const Commit& commit);
+    // A plan of the evaluation has been computed, and has not completed it.
+    [[nodiscard]] bool has_plan(const std::string& evaluation) const {
+        return by_evaluation_.contains(evaluation);
+    }
 
 private:
     struct Computed {

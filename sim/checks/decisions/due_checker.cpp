@@ -237,19 +237,26 @@ void DueChecker::poll(World& world) {
 
 // A leader that plans nothing and writes nothing must not leave an evaluation pending.
 void DueChecker::check_workers(World& world, const ServerProcess& leader) {
-    const auto& plans = world.part<PlanChecker>();
+    auto& plans = world.part<PlanChecker>();
     if (!may_schedule(world, leader) || plans.is_planning(leader)) return unplanned_.reset();
     const Instant now = world.now(leader.number());
     const std::pair epoch{leader.term(), leader.incarnation()};
     for (const auto& one : leader.view().tables().derived.waiting_by_job.all()) {
-        if (one->status() != "pending" || one->wait_until() != 0) continue;
+        if (one->status() != "pending" || one->wait_until() != 0 || one->wait() != 0) continue;
         if (!unplanned_ || unplanned_->evaluation != one->id() || unplanned_->epoch != epoch)
             unplanned_ = {one->id(), epoch, now};
         world.judge("due");
         const Duration overdue = now - unplanned_->since - reaction_time;
-        if (overdue < Duration{} || (plans.has_failed_plan({one->namespace_(), one->job_id()}) &&
-                                     world.excuses("retry-timer", world.now() - overdue)))
-            return;
+        if (overdue < Duration{}) return;
+        // The broker retries after a delay if the log has refused a plan, and keeps the job's
+        // place.
+        const state::JobKey job{one->namespace_(), one->job_id()};
+        const bool is_retried =
+            plans.has_failed_plan(job) ||
+            std::ranges::any_of(leader.view().waiting_evaluations_of(job), [&](const auto& other) {
+                return plans.committed().has_plan(other->id());
+            });
+        if (is_retried && world.excuses("retry-timer", world.now() - overdue)) return;
         return world.fail("due", "the scheduler is idle, but must plan the " + one->triggered_by() +
                                      " evaluation of job " + one->job_id());
     }
