@@ -1,4 +1,6 @@
-// One agent process keeps its node's row true, and registers only when it has something to say.
+// The check "registration": one agent process registers again when its attributes or the state of
+// its disk change, or when the servers have lost it, and not otherwise. It reads only the agent's
+// inputs and effects. Since it follows the disk, it also requires the retry of a failed write.
 #pragma once
 
 #include <map>

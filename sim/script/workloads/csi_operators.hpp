@@ -1,6 +1,6 @@
 // Clients that create, expand and delete the CSI volumes that the scenario's jobs request. While
-// they work, all kinds of plugins have faults. Administrators register and deregister those
-// volumes.
+// they work, all kinds of plugins have faults. A `csi-administrator` registers and
+// deregisters those volumes instead.
 #pragma once
 
 #include <vector>
