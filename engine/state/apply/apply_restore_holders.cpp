@@ -105,6 +105,13 @@ void keep_attachments(Context& context, const Tables& before, const Tables& snap
     }
 }
 
+// Nodes know a mount by its volume's UID, so the saved row cannot stand in for the later one.
+bool is_registered_anew(const Context& context, const schema::CsiVolume& saved,
+                        const schema::CsiVolume& current) {
+    return context.tables().feature_level >= release_0_6_level && saved.uid() != current.uid() &&
+           saved.plugin_id() == current.plugin_id() && saved.external_id() == current.external_id();
+}
+
 // Without its row, the storage could be registered again and get a second writer.
 void keep_volume(Context& context, const Tables& before, const schema::CsiVolume& volume) {
     SOMETIMES("state.restore_keeps_later_volume");
@@ -162,11 +169,13 @@ void keep_holders(Context& context, const Tables& before, const Tables& snapshot
     for (const auto& volume : before.of<CsiVolumes>().all()) {
         const JobKey key = CsiVolumes::key(*volume);
         const auto* const saved = snapshot.of<CsiVolumes>().find(key);
-        if (saved == nullptr && !attachments_of(before, key).empty()) {
+        const bool is_later = saved == nullptr || is_registered_anew(context, **saved, *volume);
+        if (is_later && !attachments_of(before, key).empty()) {
+            if (saved != nullptr) SOMETIMES("state.restore_keeps_volume_registered_anew");
             keep_volume(context, before, *volume);
             for (const std::string& id : sealing_keys_of(*volume)) root_keys.insert(to_uuid(id));
         }
-        if (saved == nullptr || (*saved)->uid() == volume->uid() || is_same_cluster)
+        if (is_later || (*saved)->uid() == volume->uid() || is_same_cluster)
             keep_attachments(context, before, snapshot, key);
     }
     keep_root_keys(context, before, root_keys);

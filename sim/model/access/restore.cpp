@@ -68,6 +68,14 @@ bool outlives_restore(const Store& before, std::string_view table, const Row& ro
            });
 }
 
+// The same storage under the same ID counts as a later volume too.
+bool is_registered_anew(const Message& saved, const Message& current) {
+    const auto is_same = [&](const char* field) {
+        return text_in(saved, field) == text_in(current, field);
+    };
+    return !is_same("uid") && is_same("plugin_id") && is_same("external_id");
+}
+
 // So does the key of its secrets, until they are encrypted anew. The newest one comes first.
 void keep_key_of_volume(const Restore& restore, Row row, std::vector<Row>& rows) {
     const auto key = std::make_shared<schema::RootKey>();
@@ -91,9 +99,14 @@ std::vector<Row> rows_after(const Restore& restore, std::string_view table) {
     std::vector<Row> current = restore.before.rows(table);
     std::ranges::reverse(current);
     for (const Row& row : current) {
-        if (outlives_restore(restore.before, table, row) &&
-            restore.saved.find(table, row.id, row.space) == nullptr)
+        const Message* const saved = restore.saved.find(table, row.id, row.space);
+        const bool replaces =
+            table == "csi_volumes" && saved != nullptr && is_registered_anew(*saved, *row.body);
+        if (outlives_restore(restore.before, table, row) && (saved == nullptr || replaces)) {
+            if (replaces)
+                std::erase_if(rows, [&](const Row& one) { return one.key() == row.key(); });
             rows.push_back(row);
+        }
         if (table == "root_keys") keep_key_of_volume(restore, row, rows);
     }
     return rows;
