@@ -36,6 +36,7 @@ namespace {
 // step of it more than a few milliseconds.
 constexpr std::size_t rows_in_look = 2048;
 constexpr Duration pause = std::chrono::milliseconds{50};
+constexpr Duration forced_retry = std::chrono::seconds{1};
 constexpr Duration restoration_age = std::chrono::hours{1};  // since its last piece came
 
 // A forced collection has no age, and also takes what a wrong clock has dated in the future.
@@ -349,11 +350,15 @@ void GarbageCollector::refused(const Uuid& request, Instant now) {
     if (in_flight_ != request) return;
     in_flight_.reset();
     walk_ = {};  // what it would have taken is behind the walk by now
-    next_look_ = saturating_add(now, interval_);
+    // A forced collection ignores ages, so it must not go on minutes after its command.
+    everything_ = everything_ || is_flight_forced_;
+    if (everything_) SOMETIMES("control.forced_collection_retried");
+    next_look_ = saturating_add(now, everything_ ? forced_retry : interval_);
 }
 
 EntryPtr GarbageCollector::work(const state::StateView& view, Moment moment, Prng& prng) {
     if (in_flight_ || moment.now < next_look_) return nullptr;
+    is_flight_forced_ = everything_;
     schema::Reaping reaping;
     collect_garbage(view, everything_ ? GarbageAges{} : ages_, moment.wall,
                     is_forced(FaultSite::collection_cut) ? 1 : rows_in_look, walk_, reaping);

@@ -62,6 +62,7 @@ private:
     GarbageAges ages_;
     GarbageWalk walk_;
     bool everything_ = false;  // this walk does not ask how old it is
+    bool is_flight_forced_{};  // `in_flight_` is a part of a forced collection
     std::optional<Uuid> in_flight_;
     Instant next_look_;
 };
