@@ -216,7 +216,12 @@ void DueChecker::poll(World& world) {
     next_sample_ = world.now() + sample_interval;
     auto earlier = std::exchange(waits_, {});
     const std::pair epoch{leader->term(), view.table_index(state::Table::restoration_pieces)};
-    if (std::exchange(epoch_, epoch) != epoch) earlier.clear();
+    if (std::exchange(epoch_, epoch) != epoch) {
+        earlier.clear();
+        // New servers have a shorter log, which may reach the same index with another state.
+        if (std::exchange(listed_index_, 0) == view.applied_index())
+            SOMETIMES("checks.new_state_at_listed_index");
+    }
     update_items(world, view);
     const auto sample = [&](const Item& item) {
         if (item.obligation.due <= world.wall(leader->number()))

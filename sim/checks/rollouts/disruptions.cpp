@@ -89,7 +89,11 @@ private:
             };
             if (!after.terminal()) {
                 out_.insert(instance_name(after));
-            } else if (std::ranges::none_of(change_.after.rows, follows)) {
+            } else if (std::ranges::any_of(change_.after.rows, follows)) {
+                return;
+            } else if (was_given_up(after)) {
+                SOMETIMES("checks.migrated_instance_given_up");
+            } else {
                 unreplaced_.insert(instance_name(after));
             }
             return;
@@ -113,6 +117,14 @@ private:
         out_.insert(stopped_ = instance_name(after));
         if (!is_told_to_restart(after) || change_.level >= state::serving_level)
             ordered_at_ = WallTime{after.body.modify_time()};
+    }
+
+    // The group has since been complete without it. A higher count then makes a new instance.
+    [[nodiscard]] bool was_given_up(const state::AllocationRow& row) const {
+        return std::ranges::any_of(
+            change_.view.deployments_of(state::job_of(row)), [&](const auto& one) {
+                return one->status() == "successful" && one->job_version() > row.job->version();
+            });
     }
 
     [[nodiscard]] bool serves(const state::AllocationRow& row) const {

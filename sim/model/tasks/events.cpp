@@ -252,6 +252,7 @@ void restart_of_all_requested(Allocation& allocation, Instant now) {
 
 void set_paused(Task& task, bool is_paused, Instant now) {
     task.is_paused = is_paused;
+    if (is_paused) task.process.paused_at = now;
     if (is_paused && (task.has_process() || task.phase == Phase::lost)) begin_restart(task, now);
 }
 

@@ -40,6 +40,7 @@ struct Process {
     bool is_stop_sent{}, is_kill_sent{};  // the second one has no kill_timeout
     Instant lacks_data_since = never;     // a template of its setup waits
     Instant stop_sent_at{};
+    Instant paused_at = never;          // the pause may end in the same step
     std::optional<bool> early_success;  // of an exit that was reported before the start
     Window restart;
     bool has_outdated_files{};      // it waits for a rolling restart

@@ -1,5 +1,6 @@
 #include "sim/model/tasks/stops.hpp"
 
+#include "engine/base/sometimes.hpp"
 #include "sim/model/tasks/services.hpp"
 
 namespace drover::sim::task_model {
@@ -312,7 +313,10 @@ void judge_stop(const Allocation& allocation, Task& task, const std::string& sig
     if (cause != StopCause::order) process.restart = {now, now};
     process.stop_cause = cause;
     if (cause == StopCause::order) expect_reason_of_stop(allocation, task);
-    if (cause == StopCause::order || !task.is_paused) task.expect_event("Killing");
+    const bool has_short_pause = !task.is_paused && process.paused_at == now;
+    if (has_short_pause) SOMETIMES("checks.pause_ends_in_its_step");
+    if (cause == StopCause::order || (!task.is_paused && !has_short_pause))
+        task.expect_event("Killing");
 }
 
 void add_stop_obligation(const Allocation& allocation, const Task& task, const StepContext& context,

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/state/features.hpp"
 #include "engine/state/rules/group_index.hpp"
 #include "engine/views/diagnosis.hpp"
@@ -280,9 +281,12 @@ bool WaitOperator::judge_lasting(World& world, std::uint64_t number, Remedy& rem
                                  const schema::Wait& now) {
     if (world.now() < remedy.deadline) return false;
     const bool counts_nodes = now.kind() == "capacity" || now.kind() == "quota";
+    // The state has moved on while the command was on its way, and the wait names another one.
+    const bool is_outdated = remedy.refusal && now.command() != remedy.wait.command();
+    if (is_outdated) SOMETIMES("checks.remedy_outdated");
     const bool is_overtaken =
         world.part<Interference>().has_crossed(number, now.job_id(), remedy.run_at) ||
-        (remedy.refusal && remedy.was_repeated) ||
+        (remedy.refusal && remedy.was_repeated) || is_outdated ||
         (counts_nodes &&
          world.leader()->view().table_index(state::Table::nodes) != remedy.nodes_index);
     const bool is_excused = remedy.was_hindered && (!remedy.refusal || remedy.asks_node) &&

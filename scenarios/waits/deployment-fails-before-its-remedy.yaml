@@ -1,6 +1,7 @@
-# This scenario fails: liveness (remedy)
+# A deployment fails by itself while `deployment fail` is on its way. The wait then names another
+# command, which ends it.
 format: sim/1
-name: remedy-fails-a-failed-deployment
+name: deployment-fails-before-its-remedy
 seed: 625672690
 budget:
   sim: 1000h
@@ -197,3 +198,5 @@ timeline:
 phases:
   - {name: chaos, for: 253s}
   - {name: liveness, converge: 5400s}
+check:
+  sometimes: ["mark(probe.checks.remedy_outdated)"]

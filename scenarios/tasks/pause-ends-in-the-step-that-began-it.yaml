@@ -1,6 +1,7 @@
-# This scenario fails: safety (task-restart)
+# A machine wakes up, and its agent reads a pause and its end in one step. The stop for the pause
+# has no `Killing` event.
 format: sim/1
-name: no-killing-event-after-a-short-pause
+name: pause-ends-in-the-step-that-began-it
 seed: 36096987
 budget:
   sim: 7200s
@@ -357,3 +358,5 @@ timeline:
 phases:
   - {name: chaos, for: 272s}
   - {name: liveness, converge: 15m}
+check:
+  sometimes: ["mark(probe.checks.pause_ends_in_its_step)"]

@@ -1,6 +1,7 @@
-# This scenario fails: liveness (blocked)
+# The hold of an import postpones a progress deadline. The new servers come to rest at the same log
+# index as the old ones, with another state.
 format: sim/1
-name: progress-deadline-after-an-import
+name: import-postpones-a-progress-deadline
 seed: 248276882
 budget:
   sim: 7200s
@@ -143,3 +144,5 @@ timeline:
 phases:
   - {name: chaos, for: 128s}
   - {name: liveness, converge: 15m}
+check:
+  sometimes: ["mark(probe.checks.new_state_at_listed_index)"]

@@ -1,6 +1,7 @@
-# This scenario fails: safety (disruption-budget)
+# A drained instance finds no room, and the group is scaled down and up again. The instance that is
+# then missing was never placed, so it does not count against a rolling restart.
 format: sim/1
-name: three-instances-out-of-service
+name: new-instance-without-room-holds-no-restart-back
 seed: 334239331
 budget:
   sim: 7200s
@@ -260,3 +261,5 @@ phases:
   - {name: rest, converge: 15m}
   - {name: chaos, for: 157s}
   - {name: liveness, converge: 15m}
+check:
+  sometimes: ["mark(probe.checks.migrated_instance_given_up)"]
