@@ -169,13 +169,14 @@ void keep_holders(Context& context, const Tables& before, const Tables& snapshot
     for (const auto& volume : before.of<CsiVolumes>().all()) {
         const JobKey key = CsiVolumes::key(*volume);
         const auto* const saved = snapshot.of<CsiVolumes>().find(key);
-        const bool is_later = saved == nullptr || is_registered_anew(context, **saved, *volume);
-        if (is_later && !attachments_of(before, key).empty()) {
+        const bool stays = (saved == nullptr || is_registered_anew(context, **saved, *volume)) &&
+                           !attachments_of(before, key).empty();
+        if (stays) {
             if (saved != nullptr) SOMETIMES("state.restore_keeps_volume_registered_anew");
             keep_volume(context, before, *volume);
             for (const std::string& id : sealing_keys_of(*volume)) root_keys.insert(to_uuid(id));
         }
-        if (is_later || (*saved)->uid() == volume->uid() || is_same_cluster)
+        if (saved == nullptr || stays || (*saved)->uid() == volume->uid() || is_same_cluster)
             keep_attachments(context, before, snapshot, key);
     }
     keep_root_keys(context, before, root_keys);
