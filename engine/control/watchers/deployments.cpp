@@ -22,6 +22,7 @@
 #include "engine/state/rules/future_times.hpp"
 #include "engine/state/rules/group_index.hpp"
 #include "engine/state/rules/serving.hpp"
+#include "engine/state/rules/successors.hpp"
 
 namespace drover::control {
 namespace {
@@ -139,9 +140,9 @@ Instant extended_deadline(const schema::Deployment& deployment, const RowsByGrou
         const Duration allowed{group.progress_deadline()};
         // A deadline that is further away than the group allows comes from a wrong clock.
         const bool has_time = own > moment.wall && own - moment.wall <= allowed;
-        earliest = std::min(earliest, std::max(saturating_add(*step_at, allowed),
-                                               has_time ? moment.now + (own - moment.wall)
-                                                        : moment.now));
+        earliest =
+            std::min(earliest, std::max(saturating_add(*step_at, allowed),
+                                        has_time ? moment.now + (own - moment.wall) : moment.now));
     }
     return earliest;
 }
@@ -170,8 +171,8 @@ bool is_dead_end(const state::AllocationRow& row, const schema::DeploymentState&
 bool has_dead_end(const RowsByGroup& rows, const schema::DeploymentState& group, WallTime wall) {
     const auto found = rows.find(group.group());
     return found != rows.end() && std::ranges::any_of(found->second, [&](const auto& row) {
-        return is_dead_end(*row, group, wall);
-    });
+               return is_dead_end(*row, group, wall);
+           });
 }
 
 // Judged when the progress deadline has passed.
@@ -214,19 +215,6 @@ Verdict judge_allocations(const schema::Deployment& deployment, const Rows& rows
     return verdict;
 }
 
-// It has no replacement, or the last one that it got while it was disconnected is stopped.
-bool has_no_successor(const state::StateView& view, const state::AllocationRow& row) {
-    std::set<Uuid> seen;
-    state::AllocationPtr last;
-    for (Uuid next = state::to_uuid(row.body.next_allocation());
-         next != Uuid{} && seen.insert(next).second;
-         next = state::to_uuid(last->body.next_allocation())) {
-        last = view.allocation(next);
-        if (!last) return true;
-    }
-    return !last || last->server_terminal();
-}
-
 // One that had proved itself may fail before the others have, and one whose client could not even
 // begin is judged by nobody.
 bool has_failed(const state::AllocationRow& row) {
@@ -237,7 +225,7 @@ Rows replaceable(const state::StateView& view, const Rows& rows) {
     Rows found;
     for (const state::AllocationPtr& row : rows) {
         if (has_failed(*row) && !row->body.desired_transition().reschedule() &&
-            !row->server_terminal() && has_no_successor(view, *row)) {
+            !row->server_terminal() && !state::has_successor(view, *row)) {
             found.push_back(row);
         }
     }

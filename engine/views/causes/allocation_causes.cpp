@@ -13,6 +13,7 @@
 #include "engine/state/rules/holding.hpp"
 #include "engine/state/rules/serving.hpp"
 #include "engine/state/rules/start_waits.hpp"
+#include "engine/state/rules/successors.hpp"
 #include "engine/views/causes/words.hpp"
 #include "engine/views/waits/holder_waits.hpp"
 
@@ -257,7 +258,7 @@ std::optional<Cause> of_holders(const state::StateView& view, const state::Alloc
 Cause of_unknown(const state::StateView& view, const state::AllocationRow& row) {
     constexpr const char* reason = "waits for a disconnected node";
     // It has a replacement, so nothing is held back.
-    if (!row.body.next_allocation().empty() || row.server_terminal())
+    if (state::has_successor(view, row) || row.server_terminal())
         return make_cause(Cause::WAITING, Cause::NODE_DOWN, reason);
     const WallTime since = scheduler::last_unknown(row).value_or(WallTime{});
     const Duration limit = scheduler::lost_after(row);

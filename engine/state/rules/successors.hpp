@@ -1,0 +1,23 @@
+// An allocation keeps the link to its replacement after that one has stopped or was collected, so
+// the link alone does not say that the instance has moved on.
+#pragma once
+
+#include <set>
+
+#include "engine/state/view.hpp"
+
+namespace drover::state {
+
+// Says whether the last allocation in the chain of its replacements is still desired.
+[[nodiscard]] inline bool has_successor(const StateView& view, const AllocationRow& row) {
+    std::set<Uuid> seen;
+    AllocationPtr last;
+    for (Uuid next = to_uuid(row.body.next_allocation());
+         next != Uuid{} && seen.insert(next).second; next = to_uuid(last->body.next_allocation())) {
+        last = view.allocation(next);
+        if (!last) return false;
+    }
+    return last && !last->server_terminal();
+}
+
+}  // namespace drover::state
