@@ -216,7 +216,8 @@ void AgentMonitor::stepped(World& world, const NodeProcess& node,
     const AgentStep step{inputs_, effects, list_, node.fingerprinted()};
     session_.pacing.judge(world, node, step, now_);
     session_.calls.judge(world, node, step, now_);
-    session_.registrations.judge(world, node, step);
+    session_.disk.judge(world, node, step);
+    session_.registrations.judge(world, node, step, session_.disk);
     session_.files.judge(world, node, step, now_, session_.contact.connected_since());
     task_model::StepContext context{now_, wall_, session_.agent};
     for (auto next = memory_.allocations.begin(); next != memory_.allocations.end();) {

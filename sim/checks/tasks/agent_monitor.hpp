@@ -4,6 +4,7 @@
 #include <span>
 
 #include "sim/checks/tasks/call_pacing.hpp"
+#include "sim/checks/tasks/disk_problems.hpp"
 #include "sim/checks/tasks/file_retention.hpp"
 #include "sim/checks/tasks/registrations.hpp"
 #include "sim/checks/tasks/request_pacing.hpp"
@@ -45,6 +46,7 @@ private:
         Instant status_heard_at{};
         RequestPacing pacing{};
         CallPacing calls{};
+        DiskProblems disk{};
         Registrations registrations{};
         FileRetention files{};
         std::uint64_t catalog_epoch{};

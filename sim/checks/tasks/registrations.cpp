@@ -1,27 +1,24 @@
 #include "sim/checks/tasks/registrations.hpp"
 
 #include "engine/schema/request.pb.h"
-#include "engine/state/features.hpp"
 #include "sim/model/access/messages.hpp"
 #include "sim/world/world.hpp"
 
 namespace drover::sim {
 
-void Registrations::judge(World& world, const NodeProcess& node, const AgentStep& step) {
+void Registrations::judge(World& world, const NodeProcess& node, const AgentStep& step,
+                          const DiskProblems& disk) {
     for (const client::Input& input : step.inputs) take(input);
+    if (std::exchange(disk_changes_, disk.changes()) != disk.changes()) must_register_ = true;
     for (const client::Effect& effect : step.effects) {
-        if (std::holds_alternative<client::WriteState>(effect)) is_writing_ = true;
         const auto* const request = std::get_if<client::SendRequest>(&effect);
         if (request == nullptr) continue;
         world.judge("registration");
-        if (const char* const fault = sent(*request))
+        if (const char* const fault = sent(*request, disk.has_problem()))
             world.fail("registration", node.name() + " " + fault);
     }
-    if (std::exchange(owes_write_, false) && !is_writing_)
-        world.fail("task-due", node.name() + " does not repeat a failed write when there is space");
 }
 
-// A failed write counts as a problem only from the next measurement, which may name its cause.
 void Registrations::take(const client::Input& input) {
     if (const auto* const response = std::get_if<client::ResponseReceived>(&input))
         take_response(*response);
@@ -32,20 +29,6 @@ void Registrations::take(const client::Input& input) {
         fingerprinted_ = model::access::as_map(changed->node->attributes());
     }
     if (std::holds_alternative<client::AbandonClusterAsked>(input)) may_register_ = true;
-    if (std::holds_alternative<client::StateWriteFailed>(input)) {
-        is_writing_ = false;
-        is_disk_failing_ = true;
-    }
-    if (std::holds_alternative<client::StateWritten>(input)) {
-        is_writing_ = is_disk_failing_ = owes_write_ = false;
-        set_disk_problem(is_disk_full_);
-    }
-    if (const auto* const measured = std::get_if<client::DiskSpaceMeasured>(&input)) {
-        is_disk_full_ =
-            std::ranges::count(measured->disks, 0U, &client::DiskSpace::free_bytes) != 0;
-        owes_write_ = is_disk_failing_ && !is_disk_full_ && !is_writing_;
-        set_disk_problem(is_disk_full_ || is_disk_failing_);
-    }
 }
 
 void Registrations::take_response(const client::ResponseReceived& input) {
@@ -55,20 +38,10 @@ void Registrations::take_response(const client::ResponseReceived& input) {
     if (response.has_failure() || response.allocations().is_held()) may_register_ = true;
     if (input.ticket == open_ && response.has_failure() && code == Errc::not_found)
         must_register_ = true;
-    if (input.ticket == level_query_)
-        knows_final_level_ = response.upgrade_status().level() >= state::jobs_apart_level;
 }
 
-void Registrations::set_disk_problem(bool has_problem) {
-    if (std::exchange(has_disk_problem_, has_problem) != has_problem) must_register_ = true;
-}
-
-const char* Registrations::sent(const client::SendRequest& effect) {
+const char* Registrations::sent(const client::SendRequest& effect, bool has_disk_problem) {
     const schema::Request& request = *effect.request;
-    if (request.query().has_upgrade_status()) {
-        level_query_ = effect.ticket;
-        return knows_final_level_ ? "asks for a feature level that it knows" : nullptr;
-    }
     if (!request.has_update_node_status() && !request.has_register_node()) return nullptr;
     open_ = effect.ticket;
     is_registering_ = request.has_register_node();
@@ -79,7 +52,7 @@ const char* Registrations::sent(const client::SendRequest& effect) {
     const bool has_cause = must_register_ || may_register_ || attributes != attributes_;
     must_register_ = may_register_ = false;
     attributes_ = std::move(attributes);
-    if (attributes_.contains("unique.storage.problem") != has_disk_problem_)
+    if (attributes_.contains("unique.storage.problem") != has_disk_problem)
         return "registers with a wrong state of its disk";
     if (!std::ranges::includes(attributes_, fingerprinted_))
         return "registers with outdated attributes";

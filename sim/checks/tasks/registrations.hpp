@@ -1,6 +1,6 @@
 // The check "registration": one agent process registers again when its attributes or the state of
 // its disk change, or when the servers have lost it, and not otherwise. It reads only the agent's
-// inputs and effects. Since it follows the disk, it also requires the retry of a failed write.
+// inputs and effects.
 #pragma once
 
 #include <map>
@@ -8,6 +8,7 @@
 #include <string>
 
 #include "sim/checks/tasks/allocation_step.hpp"
+#include "sim/checks/tasks/disk_problems.hpp"
 
 namespace drover::sim {
 
@@ -16,24 +17,21 @@ class World;
 
 class Registrations {
 public:
-    void judge(World& world, const NodeProcess& node, const AgentStep& step);
+    void judge(World& world, const NodeProcess& node, const AgentStep& step,
+               const DiskProblems& disk);
 
 private:
     void take(const client::Input& input);
     void take_response(const client::ResponseReceived& input);
-    void set_disk_problem(bool has_problem);
     // Returns what is wrong with the request, or null.
-    [[nodiscard]] const char* sent(const client::SendRequest& effect);
+    [[nodiscard]] const char* sent(const client::SendRequest& effect, bool has_disk_problem);
 
     std::optional<client::Ticket> open_;  // the latest registration or heartbeat
     bool is_registering_{};
     std::map<std::string, std::string> attributes_;     // of the latest registration
     std::map<std::string, std::string> fingerprinted_;  // since the agent's start
     bool must_register_{true}, may_register_{true};
-    bool is_disk_full_{}, is_disk_failing_{}, has_disk_problem_{};
-    bool is_writing_{}, owes_write_{};
-    bool knows_final_level_{};  // no higher one changes how a node stores its allocations
-    std::optional<client::Ticket> level_query_;
+    std::uint64_t disk_changes_{};
 };
 
 }  // namespace drover::sim

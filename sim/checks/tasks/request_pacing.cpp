@@ -1,6 +1,7 @@
 #include "sim/checks/tasks/request_pacing.hpp"
 
 #include "engine/schema/request.pb.h"
+#include "engine/state/features.hpp"
 #include "sim/model/access/messages.hpp"
 #include "sim/world/world.hpp"
 
@@ -74,6 +75,8 @@ void RequestPacing::ended(client::Ticket ticket, const schema::Response* respons
         registration_due_ = now + heartbeat_retry_max;
     for (auto& [name, stream] : streams_) {
         if (stream.ticket != ticket) continue;
+        if (response != nullptr && response->upgrade_status().level() >= state::jobs_apart_level)
+            knows_final_level_ = true;
         const bool has_failed = response == nullptr || response->has_failure();
         const Duration ttl{has_failed ? 0 : response->node_written().heartbeat_ttl_ns()};
         if (is_heartbeat(*stream.request))
@@ -122,6 +125,8 @@ const char* RequestPacing::sent(const client::SendRequest& effect, Instant now) 
         return "sends an empty request";
     if (request.query().min_index() != 0 && request.query().wait_ns() == 0)
         return "sends a blocking query without a wait";
+    if (request.query().has_upgrade_status() && knows_final_level_)
+        return "asks for a feature level that it knows";
     if (request.has_register_node()) reported_.clear();
     if (repeats_needlessly(request, now))
         return "repeats a report that the servers have acknowledged";
