@@ -82,7 +82,7 @@ bool Csi::on(const ResponseReceived& input, Turn& turn) {
     return true;
 }
 
-void Csi::advance(bool has_lease, Post& post, Turn& turn) {
+void Csi::advance(bool has_lease, const ListedAllocations& listed, Post& post, Turn& turn) {
     deadline_.reset();
     if (plugins_.empty() && mounts_.empty() && (!work_ || work_->ByteSizeLong() == 0)) return;
     if (has_lease && lease_ == Lease::none) {
@@ -94,15 +94,15 @@ void Csi::advance(bool has_lease, Post& post, Turn& turn) {
     mounts_.advance(plugins_, step);
     if (lease_ == Lease::valid) controller_.advance(plugins_, step);
     for (const auto& [id, limit] : stops_by_) (void)step.is_due(limit);
-    report(post, step);
+    report(listed, post, step);
     deadline_ = step.deadline;
 }
 
-void Csi::report(Post& post, CsiStep& step) {
+void Csi::report(const ListedAllocations& listed, Post& post, CsiStep& step) {
     if (!work_ || report_ || !step.is_due(report_at_)) return;
     schema::Request request;
     schema::CsiReport& report = *request.mutable_report_csi();
-    plugins_.add_to_report(*work_, report);
+    plugins_.add_to_report(*work_, listed, report);
     mounts_.add_to_report(report);
     controller_.add_to_report(report);
     const std::string bytes = report.SerializeAsString();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/base/sometimes.hpp"
 #include "engine/client/csi_paths.hpp"
 #include "engine/client/instants.hpp"
 #include "engine/client/volumes/csi_fencing.hpp"
@@ -221,12 +222,18 @@ void CsiPlugins::advance(CsiStep& step) {
 
 // After a restart of the agent, the servers keep what they know of a plugin until it has been
 // probed.
-void CsiPlugins::add_to_report(const schema::CsiWork& work, schema::CsiReport& report) const {
+void CsiPlugins::add_to_report(const schema::CsiWork& work, const ListedAllocations& allocations,
+                               schema::CsiReport& report) const {
     for (const auto& [key, plugin] : plugins_) {
         const schema::CsiInfo& info = plugin.endpoint.info;
         const auto listed = std::ranges::find_if(work.plugins(), [&](const schema::CsiInfo& one) {
             return one.alloc_id() == info.alloc_id() && one.task() == info.task();
         });
+        // The servers accept no plugin of an allocation that they have collected.
+        if (listed == work.plugins().end() && !allocations.contains(key.first)) {
+            SOMETIMES("client.plugin_of_unlisted_allocation");
+            continue;
+        }
         const bool keeps_listed = listed != work.plugins().end() && listed->healthy() &&
                                   info.health_description().empty();
         if (keeps_listed || !info.health_description().empty())

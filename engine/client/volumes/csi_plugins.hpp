@@ -6,6 +6,7 @@
 #include <set>
 
 #include "engine/client/allocation/allocation_runner.hpp"
+#include "engine/client/core/listed_allocations.hpp"
 #include "engine/client/volumes/csi_calls.hpp"
 
 namespace drover::client {
@@ -23,7 +24,8 @@ public:
 
     void on(const CsiCallEnded& ended, Turn& turn);
     void advance(CsiStep& step);
-    void add_to_report(const schema::CsiWork& work, schema::CsiReport& report) const;
+    void add_to_report(const schema::CsiWork& work, const ListedAllocations& allocations,
+                       schema::CsiReport& report) const;
 
     [[nodiscard]] bool empty() const { return plugins_.empty(); }
     // Both return null unless such a plugin is healthy.
