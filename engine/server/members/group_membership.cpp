@@ -7,6 +7,14 @@
 #include "engine/server/members/removal.hpp"
 
 namespace drover::server {
+namespace {
+
+// A new cluster stays at the lowest feature level, and refuses a restore, until all its servers
+// have registered. A retry does no harm, so a lost registration does not wait for the usual
+// timeout.
+constexpr Duration registration_timeout = std::chrono::seconds{5};
+
+}  // namespace
 
 void GroupMembership::servers_changed(Step& step, const Group& group, const Config& config) {
     KnownServers::ById servers;
@@ -140,6 +148,7 @@ bool GroupMembership::may_rejoin(Instant now) const {
 RequestPtr GroupMembership::begin_registration(const schema::ServerInfo& self) {
     auto request = std::make_shared<schema::Request>();
     *request->mutable_register_server()->mutable_server() = self;
+    request->set_timeout_ns(registration_timeout.count());
     registration_.begin();
     return request;
 }
