@@ -103,7 +103,7 @@ void Client::Core::advance_data_moves(Turn& turn) {
 
 void Client::Core::advance_plugins(bool had_lease, Turn& turn) {
     if (!had_lease) csi_.end_lease();
-    csi_.advance(registration_.has_lease(turn), listed_, post_, turn);
+    csi_.advance(registration_.has_lease(turn), listed_.ids(), post_, turn);
     if (csi_.take_list_request()) watch_.ask_anew(turn.now);
     if (csi_.mounts().take_change()) store_agent(turn);
     plugins_.advance(turn);

@@ -21,6 +21,7 @@ public:
     [[nodiscard]] Received begin_list(const schema::AllocationList& list);
     void end_list() { collected_.clear(); }
     [[nodiscard]] bool contains(const Uuid& id) const { return listed_.contains(id); }
+    [[nodiscard]] const std::set<Uuid>& ids() const { return listed_; }
     [[nodiscard]] std::size_t size() const { return listed_.size(); }
 
     // Reports the allocation as ended in place of running it. It is never tried again.

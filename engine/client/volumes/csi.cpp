@@ -82,7 +82,7 @@ bool Csi::on(const ResponseReceived& input, Turn& turn) {
     return true;
 }
 
-void Csi::advance(bool has_lease, const ListedAllocations& listed, Post& post, Turn& turn) {
+void Csi::advance(bool has_lease, const std::set<Uuid>& listed, Post& post, Turn& turn) {
     deadline_.reset();
     if (plugins_.empty() && mounts_.empty() && (!work_ || work_->ByteSizeLong() == 0)) return;
     if (has_lease && lease_ == Lease::none) {
@@ -98,7 +98,7 @@ void Csi::advance(bool has_lease, const ListedAllocations& listed, Post& post, T
     deadline_ = step.deadline;
 }
 
-void Csi::report(const ListedAllocations& listed, Post& post, CsiStep& step) {
+void Csi::report(const std::set<Uuid>& listed, Post& post, CsiStep& step) {
     if (!work_ || report_ || !step.is_due(report_at_)) return;
     schema::Request request;
     schema::CsiReport& report = *request.mutable_report_csi();

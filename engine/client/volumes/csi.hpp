@@ -28,8 +28,8 @@ public:
     bool on(const ResponseReceived& input, Turn& turn);
     // The servers may have given this node's controller calls to another node if it has missed a
     // heartbeat. So it starts such a call only while it `has_lease`, and with a list from that
-    // lease.
-    void advance(bool has_lease, const ListedAllocations& listed, Post& post, Turn& turn);
+    // lease. `listed` has the allocations that the servers list for this node.
+    void advance(bool has_lease, const std::set<Uuid>& listed, Post& post, Turn& turn);
     void end_lease() { lease_ = Lease::none; }
     // Returns true once when a new lease needs such a list.
     [[nodiscard]] bool take_list_request() { return std::exchange(wants_list_, false); }
@@ -39,7 +39,7 @@ private:
     enum class Lease : std::uint8_t { none, awaits_list, valid };
 
     [[nodiscard]] bool holds_stop(const AllocationRunner& runner, Instant now);
-    void report(const ListedAllocations& listed, Post& post, CsiStep& step);
+    void report(const std::set<Uuid>& listed, Post& post, CsiStep& step);
 
     CsiPlugins plugins_;
     CsiMounts mounts_;

@@ -222,7 +222,7 @@ void CsiPlugins::advance(CsiStep& step) {
 
 // After a restart of the agent, the servers keep what they know of a plugin until it has been
 // probed.
-void CsiPlugins::add_to_report(const schema::CsiWork& work, const ListedAllocations& allocations,
+void CsiPlugins::add_to_report(const schema::CsiWork& work, const std::set<Uuid>& allocations,
                                schema::CsiReport& report) const {
     for (const auto& [key, plugin] : plugins_) {
         const schema::CsiInfo& info = plugin.endpoint.info;

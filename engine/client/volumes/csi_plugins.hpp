@@ -6,7 +6,6 @@
 #include <set>
 
 #include "engine/client/allocation/allocation_runner.hpp"
-#include "engine/client/core/listed_allocations.hpp"
 #include "engine/client/volumes/csi_calls.hpp"
 
 namespace drover::client {
@@ -24,7 +23,7 @@ public:
 
     void on(const CsiCallEnded& ended, Turn& turn);
     void advance(CsiStep& step);
-    void add_to_report(const schema::CsiWork& work, const ListedAllocations& allocations,
+    void add_to_report(const schema::CsiWork& work, const std::set<Uuid>& allocations,
                        schema::CsiReport& report) const;
 
     [[nodiscard]] bool empty() const { return plugins_.empty(); }

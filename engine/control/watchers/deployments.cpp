@@ -14,6 +14,7 @@
 #include "engine/scheduler/reconcile/deployment.hpp"
 #include "engine/scheduler/reconcile/holders.hpp"
 #include "engine/scheduler/reconcile/reschedule.hpp"
+#include "engine/scheduler/reconcile/successors.hpp"
 #include "engine/schema/allocation.pb.h"
 #include "engine/schema/deployment.pb.h"
 #include "engine/schema/job.pb.h"
@@ -22,7 +23,6 @@
 #include "engine/state/rules/future_times.hpp"
 #include "engine/state/rules/group_index.hpp"
 #include "engine/state/rules/serving.hpp"
-#include "engine/state/rules/successors.hpp"
 
 namespace drover::control {
 namespace {
@@ -225,7 +225,7 @@ Rows replaceable(const state::StateView& view, const Rows& rows) {
     Rows found;
     for (const state::AllocationPtr& row : rows) {
         if (has_failed(*row) && !row->body.desired_transition().reschedule() &&
-            !row->server_terminal() && !state::has_successor(view, *row)) {
+            !row->server_terminal() && !scheduler::has_successor(view, *row)) {
             found.push_back(row);
         }
     }

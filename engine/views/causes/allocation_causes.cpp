@@ -6,6 +6,7 @@
 #include "engine/base/saturating.hpp"
 #include "engine/scheduler/reconcile/classify.hpp"
 #include "engine/scheduler/reconcile/reschedule.hpp"
+#include "engine/scheduler/reconcile/successors.hpp"
 #include "engine/schema/evaluation.pb.h"
 #include "engine/schema/objects/statuses.hpp"
 #include "engine/state/rules/follow_up.hpp"
@@ -13,7 +14,6 @@
 #include "engine/state/rules/holding.hpp"
 #include "engine/state/rules/serving.hpp"
 #include "engine/state/rules/start_waits.hpp"
-#include "engine/state/rules/successors.hpp"
 #include "engine/views/causes/words.hpp"
 #include "engine/views/waits/holder_waits.hpp"
 
@@ -258,7 +258,7 @@ std::optional<Cause> of_holders(const state::StateView& view, const state::Alloc
 Cause of_unknown(const state::StateView& view, const state::AllocationRow& row) {
     constexpr const char* reason = "waits for a disconnected node";
     // It has a replacement, so nothing is held back.
-    if (state::has_successor(view, row) || row.server_terminal())
+    if (scheduler::has_successor(view, row) || row.server_terminal())
         return make_cause(Cause::WAITING, Cause::NODE_DOWN, reason);
     const WallTime since = scheduler::last_unknown(row).value_or(WallTime{});
     const Duration limit = scheduler::lost_after(row);

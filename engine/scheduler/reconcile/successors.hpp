@@ -6,18 +6,20 @@
 
 #include "engine/state/view.hpp"
 
-namespace drover::state {
+namespace drover::scheduler {
 
 // Says whether the last allocation in the chain of its replacements is still desired.
-[[nodiscard]] inline bool has_successor(const StateView& view, const AllocationRow& row) {
+[[nodiscard]] inline bool has_successor(const state::StateView& view,
+                                        const state::AllocationRow& row) {
     std::set<Uuid> seen;
-    AllocationPtr last;
-    for (Uuid next = to_uuid(row.body.next_allocation());
-         next != Uuid{} && seen.insert(next).second; next = to_uuid(last->body.next_allocation())) {
+    state::AllocationPtr last;
+    for (Uuid next = state::to_uuid(row.body.next_allocation());
+         next != Uuid{} && seen.insert(next).second;
+         next = state::to_uuid(last->body.next_allocation())) {
         last = view.allocation(next);
         if (!last) return false;
     }
     return last && !last->server_terminal();
 }
 
-}  // namespace drover::state
+}  // namespace drover::scheduler
