@@ -140,9 +140,9 @@ Instant extended_deadline(const schema::Deployment& deployment, const RowsByGrou
         const Duration allowed{group.progress_deadline()};
         // A deadline that is further away than the group allows comes from a wrong clock.
         const bool has_time = own > moment.wall && own - moment.wall <= allowed;
-        earliest =
-            std::min(earliest, std::max(saturating_add(*step_at, allowed),
-                                        has_time ? moment.now + (own - moment.wall) : moment.now));
+        earliest = std::min(earliest, std::max(saturating_add(*step_at, allowed),
+                                               has_time ? moment.now + (own - moment.wall)
+                                                        : moment.now));
     }
     return earliest;
 }
@@ -171,8 +171,8 @@ bool is_dead_end(const state::AllocationRow& row, const schema::DeploymentState&
 bool has_dead_end(const RowsByGroup& rows, const schema::DeploymentState& group, WallTime wall) {
     const auto found = rows.find(group.group());
     return found != rows.end() && std::ranges::any_of(found->second, [&](const auto& row) {
-               return is_dead_end(*row, group, wall);
-           });
+        return is_dead_end(*row, group, wall);
+    });
 }
 
 // Judged when the progress deadline has passed.
