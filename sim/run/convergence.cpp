@@ -245,7 +245,11 @@ std::string leftover_record(const NodeProcess& node) {
     for (const auto& [key, value] : stored) {
         const std::optional<Uuid> id = records::allocation_of(key);
         if (!id) continue;
-        if (!node.progress(*id)) return node.name() + " keeps a record of allocation " + id->text();
+        const auto progress = node.progress(*id);
+        if (!progress) return node.name() + " keeps a record of allocation " + id->text();
+        if (progress->is_removed &&
+            std::ranges::all_of(progress->tasks, &client::AllocationProgress::Task::is_dead))
+            return node.name() + " does not finish the removal of allocation " + id->text();
         if (node.disk.has_damaged(*id)) damaged.insert(*id);
         if (key == records::job_name_key(*id)) used_jobs.insert(records::job_key(*value));
     }

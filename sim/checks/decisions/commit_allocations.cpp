@@ -146,6 +146,13 @@ void check_arrivals(const Commit& commit, const std::vector<state::AllocationPtr
         commit.require("records",
                        one->name().starts_with(one->job_id() + "." + one->task_group() + "["),
                        one.text(), "is not named after its job and group");
+        const schema::AllocatedResources& resources = one->allocated_resources();
+        const auto name_of = [](const auto& task) -> const std::string& { return task.task(); };
+        const auto key_of = [](const auto& pair) -> const std::string& { return pair.key(); };
+        commit.require("records",
+                       std::ranges::is_sorted(resources.tasks(), {}, name_of) &&
+                           std::ranges::is_sorted(resources.task_lifecycles(), {}, key_of),
+                       one.text(), "has a map of tasks that is not sorted by name");
         commit.require("constraints", host != nullptr && model::takes_work(*host->node), one.text(),
                        "is placed on a node that takes no work");
         if (host != nullptr) check_bindings(commit, one, *host->node);

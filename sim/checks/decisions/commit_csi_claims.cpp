@@ -15,6 +15,29 @@ void check_attachment(const Commit& commit, const schema::CsiAttachment* was,
         std::ranges::count(now.claims(), schema::CsiClaim::GRANTED, &schema::CsiClaim::state) != 0;
     commit.require("volumes", !is_granted || now.state() != schema::CsiAttachment::DETACHED,
                    "volume " + now.volume_id(), "has a granted claim, but is not being attached");
+    const auto waits_in_silence = [](const schema::CsiClaim& claim) {
+        return claim.state() == schema::CsiClaim::WAITING && claim.waits_for().empty();
+    };
+    commit.require("volumes", std::ranges::none_of(now.claims(), waits_in_silence),
+                   "volume " + now.volume_id(), "has a claim that waits without a reason");
+}
+
+// A node's error counts only if the attachment has not changed since the node saw it.
+void check_mount_report(const Commit& commit, const Uuid& node,
+                        const schema::CsiReport::Mount& report) {
+    const state::CsiAttachments::Key key{{report.namespace_(), report.volume_id()}, node};
+    const auto was = commit.before.find<state::CsiAttachments>(key);
+    const auto now = commit.after.find<state::CsiAttachments>(key);
+    const auto is_granted = [](const schema::CsiClaim& claim) {
+        return claim.state() == schema::CsiClaim::GRANTED;
+    };
+    if (!was || !now || was->state() != now->state() ||
+        std::ranges::none_of(was->claims(), is_granted) || !report.released().empty())
+        return;
+    const bool is_current = report.modify_index() == was->modify_index();
+    commit.require("volumes",
+                   now->node_error() == (is_current ? report.error() : was->node_error()),
+                   "volume " + now->volume_id(), "shows another error than its node has reported");
 }
 
 // A node that is powered off uses no volume, so its ended allocations hold none.
@@ -76,6 +99,11 @@ void check_csi_claims(const Commit& commit) {
     commit.for_each_change<state::CsiAttachments>([&](const auto& was, const auto& now) {
         if (now) check_attachment(commit, was.get(), *now);
     });
+    const schema::CsiReport& of_node = commit.entry.change_csi().report();
+    for (const schema::CsiReport::Mount& mount : of_node.mounts()) {
+        if (commit.refusal.empty())
+            check_mount_report(commit, state::to_uuid(of_node.node_id()), mount);
+    }
     for (const schema::Allocation& report : commit.entry.update_allocations().allocations()) {
         if (report.client_status() != "failed") continue;
         const state::AllocationPtr was = commit.before.allocation(state::to_uuid(report.id()));

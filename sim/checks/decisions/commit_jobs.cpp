@@ -38,6 +38,13 @@ void check_new_version(const Commit& commit, const state::JobPtr& was, const sch
     commit.require("records",
                    !stable || now.stable() || commit.after.job_version(key, stable->version()),
                    subject, "loses its last stable version");
+    const schema::JobRegistration& registration = commit.entry.register_job();
+    const auto source = commit.after.find<state::JobSubmissions>({key, now.version()});
+    commit.require("records",
+                   source ? registration.has_submission() &&
+                                source->source() == registration.submission().source()
+                          : !registration.has_submission(),
+                   subject, "does not keep the job file that was submitted");
 }
 
 void check_scaling_policies(const Commit& commit) {

@@ -26,28 +26,42 @@ void check_keyring(const Commit& commit, const schema::RootKeyChange& change) {
     }
 }
 
-// A key stays while it may have signed the identity that a task holds.
-void check_key_removal(const Commit& commit, const schema::RootKeyChange& change) {
-    const auto key = commit.before.find<state::RootKeys>(state::to_uuid(change.remove()));
-    if (key)
-        commit.require("records",
-                       (key->state() == "active") == commit.refusal.contains("active root key"),
-                       "a root key", "is kept or removed against its state " + key->state());
-    if (!key || change.force() || key->state() == "prepublished") return;
+bool may_have_signed(const state::StateView& view, const schema::RootKey& key) {
     const auto is_given = [](const auto& identity) { return identity.env() || identity.file(); };
     const auto holds_one = [&](const schema::Task& task) {
         return is_given(task.identity()) || std::ranges::any_of(task.identities(), is_given);
     };
-    bool is_in_use = false;
-    for (const state::AllocationPtr& row : commit.before.allocations()) {
+    bool has_signed = false;
+    for (const state::AllocationPtr& row : view.allocations()) {
         const auto& group =
             model::access::find_group(*row->job, std::string{row->body.task_group()});
-        is_in_use |= !row->client_terminal() && row->body.create_index() <= key->modify_index() &&
-                     std::ranges::any_of(group.tasks(), holds_one);
+        has_signed |= !row->client_terminal() && row->body.create_index() <= key.modify_index() &&
+                      std::ranges::any_of(group.tasks(), holds_one);
     }
-    const bool is_kept_for_it = commit.refusal.contains("signed an identity");
-    commit.require("records", is_in_use ? !commit.refusal.empty() : !is_kept_for_it, "a root key",
-                   "is kept or removed against the identities that it has signed");
+    return has_signed && key.state() != "prepublished";
+}
+
+// Whatever a key has sealed names it, in whichever field.
+template <class Kind>
+bool has_sealed(const state::StateView& view, const schema::RootKey& key) {
+    return std::ranges::any_of(view.tables().of<Kind>().all(), [&](const auto& row) {
+        return row->SerializeAsString().contains(key.id());
+    });
+}
+
+void check_key_removal(const Commit& commit, const schema::RootKeyChange& change) {
+    const state::StateView& view = commit.before;
+    const auto key = view.find<state::RootKeys>(state::to_uuid(change.remove()));
+    if (!key) return commit.require_refusal("records", "a root key", {{"not found", true}});
+    const bool is_careful = !change.force();
+    commit.require_refusal(
+        "records", "the removal of a root key",
+        {{"active root key", key->state() == "active"},
+         {"its variables", is_careful && has_sealed<state::Variables>(view, *key)},
+         {"auth method", is_careful && has_sealed<state::AuthMethods>(view, *key)},
+         {"CSI volume", is_careful && has_sealed<state::CsiVolumes>(view, *key)},
+         {"CSI volume", is_careful && has_sealed<state::CsiOperations>(view, *key), false},
+         {"signed an identity", is_careful && may_have_signed(view, *key)}});
 }
 
 void check_key_addition(const Commit& commit, const schema::RootKeyChange& change) {

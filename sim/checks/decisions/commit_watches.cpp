@@ -11,37 +11,53 @@
 namespace drover::sim {
 namespace {
 
-// A kind of query, and the ID that it names. A list names none.
+// A kind of query or of view, and the ID that it names. A list names none.
 using Watch = std::pair<const char*, std::string_view>;
 using Watches = std::vector<Watch>;
 
 Watches watches_of(const schema::Job& job) {
-    return {{"list_jobs", {}}, {"job_statuses", {}}, {"job", job.id()}};
+    return {{"list_jobs", {}},
+            {"job_statuses", {}},
+            {"job", job.id()},
+            {"fuzzy_search", {}},
+            {"JOBS", {}}};
 }
 Watches watches_of(const schema::JobSummary& summary) {
     return {{"list_jobs", {}}, {"job_summary", summary.job_id()}};
 }
 Watches watches_of(const schema::Evaluation& one) {
-    return {{"list_evaluations", {}}, {"evaluation", one.id()}, {"job_evaluations", one.job_id()}};
+    return {{"list_evaluations", {}},
+            {"evaluation", one.id()},
+            {"job_evaluations", one.job_id()},
+            {"EVALUATIONS", {}}};
 }
 Watches watches_of(const schema::Deployment& one) {
-    return {{"list_deployments", {}}, {"deployment", one.id()}, {"job_deployments", one.job_id()}};
+    return {{"list_deployments", {}},
+            {"deployment", one.id()},
+            {"job_deployments", one.job_id()},
+            {"DEPLOYMENTS", {}}};
 }
-Watches watches_of(const schema::Node& node) { return {{"list_nodes", {}}, {"node", node.id()}}; }
+Watches watches_of(const schema::Node& node) {
+    return {{"list_nodes", {}}, {"node", node.id()}, {"NODE_MAP", {}}};
+}
 Watches watches_of(const schema::Variable& variable) {
-    return {{"list_variables", {}}, {"variable", variable.path()}};
+    return {{"list_variables", {}}, {"variable", variable.path()}, {"VARIABLES", {}}};
 }
 Watches watches_of(const schema::ServiceRegistration& one) {
     return {{"list_services", {}},
             {"service", one.service_name()},
             {"job_services", one.job_id()},
-            {"allocation_services", one.alloc_id()}};
+            {"allocation_services", one.alloc_id()},
+            {"SERVICES", {}}};
 }
 Watches watches_of(const schema::HostVolume& one) {
-    return {{"list_host_volumes", {}}, {"host_volume", one.id()}, {"node_work", one.node_id()}};
+    return {{"list_host_volumes", {}},
+            {"host_volume", one.id()},
+            {"node_work", one.node_id()},
+            {"HOST_VOLUMES", {}}};
 }
 Watches watches_of(const schema::CsiVolume& volume) {
-    return {{"list_csi_volumes", {}}, {"csi_volume", volume.id()}};
+    return {{"list_csi_volumes", {}}, {"csi_volume", volume.id()}, {"CSI_VOLUMES", {}}};
 }
 Watches watches_of(const schema::CsiAttachment& one) {
     return {{"csi_volume", one.volume_id()},
@@ -55,6 +71,10 @@ Watches watches_of(const schema::CsiOperation& one) {
 // The ID is the whole body of a query, or the first field of that body.
 schema::Query query_of(const Watch& watch) {
     schema::Query query;
+    if (schema::ViewQuery::Kind kind{}; schema::ViewQuery::Kind_Parse(watch.first, &kind)) {
+        query.mutable_view()->set_kind(kind);
+        return query;
+    }
     google::protobuf::Message* body = &query;
     const auto* field = schema::Query::descriptor()->FindFieldByName(watch.first);
     if (field->message_type() != nullptr) {

@@ -33,11 +33,12 @@ void Registrations::take(const client::Input& input) {
 
 void Registrations::take_response(const client::ResponseReceived& input) {
     const schema::Response& response = *input.response;
-    const auto code = static_cast<Errc>(response.failure().code());
+    const bool is_unknown = static_cast<Errc>(response.failure().code()) == Errc::not_found;
     // The servers have lost the node's row, or an import has replaced it.
-    if (response.has_failure() || response.allocations().is_held()) may_register_ = true;
-    if (input.ticket == open_ && response.has_failure() && code == Errc::not_found)
-        must_register_ = true;
+    if (is_unknown || response.allocations().is_held()) may_register_ = true;
+    if (input.ticket != open_) return;
+    if (is_registering_ && response.has_failure()) may_register_ = true;
+    if (is_unknown) must_register_ = true;
 }
 
 const char* Registrations::sent(const client::SendRequest& effect, bool has_disk_problem) {

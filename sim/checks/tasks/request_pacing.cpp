@@ -42,6 +42,7 @@ void RequestPacing::judge(World& world, const NodeProcess& node, const AgentStep
             ended(failure->ticket, nullptr, now);
     }
     for (const client::Effect& effect : step.effects) {
+        if (std::holds_alternative<client::DestroyGround>(effect)) full_lists_ = 0;
         const auto* const request = std::get_if<client::SendRequest>(&effect);
         if (request == nullptr) continue;
         world.judge("pacing");
@@ -55,6 +56,7 @@ void RequestPacing::judge(World& world, const NodeProcess& node, const AgentStep
 }
 
 void RequestPacing::clock_stepped_ahead() {
+    full_lists_ = 0;
     for (auto& [name, stream] : streams_) {
         if (!stream.is_failing && is_heartbeat(*stream.request)) stream.next_gap = {};
     }
@@ -71,6 +73,7 @@ bool RequestPacing::calls_for_reports(const schema::Response& response) {
 
 void RequestPacing::ended(client::Ticket ticket, const schema::Response* response, Instant now) {
     if (response == nullptr || calls_for_reports(*response)) reported_.clear();
+    if (response == nullptr || response->has_failure()) full_lists_ = 0;
     if (response != nullptr && static_cast<Errc>(response->failure().code()) == Errc::not_found)
         registration_due_ = now + heartbeat_retry_max;
     for (auto& [name, stream] : streams_) {
@@ -127,7 +130,10 @@ const char* RequestPacing::sent(const client::SendRequest& effect, Instant now) 
         return "sends a blocking query without a wait";
     if (request.query().has_upgrade_status() && knows_final_level_)
         return "asks for a feature level that it knows";
-    if (request.has_register_node()) reported_.clear();
+    if (request.has_register_node()) {
+        reported_.clear();
+        full_lists_ = 0;
+    }
     if (repeats_needlessly(request, now))
         return "repeats a report that the servers have acknowledged";
     // Several migrations may look up one node, and each of them also reads its own predecessor.
@@ -137,7 +143,8 @@ const char* RequestPacing::sent(const client::SendRequest& effect, Instant now) 
     Stream& stream = streams_[subject];
     const schema::Query& query = request.query();
     if (query.has_node_work() && !stream.is_failing &&
-        query.node_work().known_index() != query.min_index())
+        (query.node_work().known_index() != query.min_index() ||
+         (query.min_index() == 0 && ++full_lists_ > burst_max)))
         return "asks for all of its allocations instead of the changes";
     stream.request = effect.request;
     stream.ticket = effect.ticket;

@@ -48,6 +48,7 @@ private:
     // The latest report of each allocation, and of volumes, since the servers last called for them.
     std::map<std::string, Content> reported_;
     std::uint64_t catalog_epoch_{};
+    int full_lists_{};  // since the latest failure, registration, removal or step of the clock
     bool knows_final_level_{};  // no higher one changes how a node stores its allocations
     Instant heartbeat_due_ = task_model::never;
     Instant registration_due_{};  // if the servers may have forgotten the node

@@ -100,6 +100,9 @@ void review_additions(const PlanCase& plan, Findings& findings) {
     for (const Instance& next : plan.placed) {
         if (!plan.judges(next)) continue;
         if (!next.is_surge()) findings.push_back({Finding::count, excess_of(plan, next)});
+        if (next->reschedule_tracker().last_reschedule() == "no placement")
+            findings.push_back({Finding::reschedule,
+                                next.text() + " inherits that its predecessor has found no room"});
         if (next.is_surge() && next->previous_allocation().empty()) continue;
         if (const Instance* const previous = predecessor_of(plan, next))
             review_replacement(plan, next, *previous, findings);

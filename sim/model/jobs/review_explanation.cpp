@@ -61,8 +61,15 @@ std::string wrong_metrics(const PlanCase& plan, const schema::Job& job,
     if (has_classes && (sum_of(metrics.class_filtered()) != metrics.nodes_filtered() ||
                         sum_of(metrics.class_exhausted()) != metrics.nodes_exhausted()))
         return "miscounts the classes of the refused nodes";
+    const auto is_exhausted = [&](std::string_view dimension) {
+        return std::ranges::count(metrics.dimension_exhausted(), dimension,
+                                  &schema::IntPair::key) != 0;
+    };
     for (const auto& wanted : metrics.resources_exhausted()) {
-        if (wanted.key().empty() || metrics.nodes_exhausted() == 0)
+        const schema::Resources& amounts = wanted.value();
+        if (wanted.key().empty() || (amounts.has_cpu() && !is_exhausted("cpu")) ||
+            (amounts.has_memory_mb() && !is_exhausted("memory")) ||
+            (amounts.has_cores() && !is_exhausted("cores")) || metrics.nodes_exhausted() == 0)
             return "lists resources that no task has lacked";
     }
     if (metrics.node_pool() != job.node_pool()) return "names another node pool";

@@ -162,7 +162,10 @@ void agent_restarted(Allocation& allocation, Instant now) {
     const bool goes_on_resetting =
         allocation.any_task(must_prepare) && allocation.any_task(is_running_main);
     allocation.stage = goes_on_resetting ? Stage::resetting : Stage::prestart;
-    for (Task& task : allocation.tasks) hand_over(task, now);
+    for (Task& task : allocation.tasks) {
+        hand_over(task, now);
+        ++task.repetitions_allowed;
+    }
     allocation.doubted_until = later(
         now, std::max<Duration>(std::chrono::seconds{30}, stop_on_client_after(*allocation.group)));
     allocation.report_due = never;

@@ -77,6 +77,7 @@ struct Task {
     std::int64_t limited_ends{};
     bool is_leaving{};  // from the shutdown delay of a rolling restart to a start or a pause
     std::vector<std::string_view> events;  // the types of the latest ones that it must report
+    int repetitions_allowed = 2;           // of an event; each restarted agent may add one
 
     void expect_event(std::string_view type) {
         if (events.size() == events_kept) events.erase(events.begin());

@@ -122,6 +122,13 @@ void expect_reason_of_stop(const Allocation& allocation, Task& task) {
     if (only->first == OrderKind::sibling) task.expect_event(only->second.event);
 }
 
+// A rolling restart or an earlier agent may have announced the delay, and a forced stop has none.
+void expect_shutdown_delay(const Allocation& allocation, Task& task) {
+    if (task.block->shutdown_delay() > 0 && !task.is_leaving && !task.process.predates_agent &&
+        !allocation.orders.contains(OrderKind::forced))
+        task.expect_event("Waiting for shutdown delay or Skipping shutdown delay");
+}
+
 std::string_view event_of_ended_sibling(const Allocation& allocation) {
     bool has_leader = false, has_failure = false;
     for (const Task& task : allocation.tasks) {
@@ -278,7 +285,9 @@ void judge_leaving(const Allocation& allocation, Task& task, StepContext& contex
     task.process.stop_cause = StopCause::restart;
     task.process.restart = {end, end};
     task.is_leaving = true;
-    if (!is_resumed) begin_rolling_restart(allocation, task);
+    if (is_resumed) return;
+    begin_rolling_restart(allocation, task);
+    task.expect_event("Waiting for shutdown delay");
 }
 
 void judge_stop(const Allocation& allocation, Task& task, const std::string& signal,
@@ -312,7 +321,10 @@ void judge_stop(const Allocation& allocation, Task& task, const std::string& sig
         begin_rolling_restart(allocation, task);
     if (cause != StopCause::order) process.restart = {now, now};
     process.stop_cause = cause;
-    if (cause == StopCause::order) expect_reason_of_stop(allocation, task);
+    if (cause == StopCause::order) {
+        expect_reason_of_stop(allocation, task);
+        expect_shutdown_delay(allocation, task);
+    }
     const bool has_short_pause = !task.is_paused && process.paused_at == now;
     if (has_short_pause) SOMETIMES("checks.pause_ends_in_its_step");
     if (cause == StopCause::order || (!task.is_paused && !has_short_pause))

@@ -56,6 +56,7 @@ bool is_named(std::string_view expected, const std::string& type) {
 // `alloc status` shows only the display message.
 bool shows_its_reasons(const schema::TaskEvent& event) {
     const std::string& shown = event.display_message();
+    if (shown.ends_with(": ")) return false;
     if (event.type() == "Terminated" &&
         (!shown.contains("Exit Code: " + std::to_string(event.exit_code())) ||
          (event.signal() != 0 && !shown.contains("Signal: " + std::to_string(event.signal())))))
@@ -82,9 +83,36 @@ std::string_view missing_event(const Task& task, const schema::TaskState& state)
     return {};
 }
 
+// Returns how often in a row an event announces the same state. A task keeps only a few events, so
+// repetitions push the others out.
+int longest_repetition(const schema::TaskState& state) {
+    int longest = 0, run = 0;
+    std::string_view previous;
+    for (const schema::TaskEvent& event : state.events()) {
+        const bool is_state = event.type() == "Waiting" || event.type() == "Alloc Unhealthy" ||
+                              event.type().starts_with("Plugin became");
+        run = is_state && event.display_message() == previous ? run + 1 : 0;
+        previous = event.display_message();
+        longest = std::max(longest, run);
+    }
+    return longest;
+}
+
+bool shows_failed_script(const schema::TaskState& state) {
+    return state.events_size() == events_kept ||
+           std::ranges::any_of(state.events(), [](const schema::TaskEvent& event) {
+               return event.type() == "Task hook failed" && event.fails_task();
+           });
+}
+
 }  // namespace
 
 void judge_task_events(const Task& task, const schema::TaskState& state, StepContext& context) {
+    context.require(Rule::restart, longest_repetition(state) <= task.repetitions_allowed, "task ",
+                    task.name(), " repeats an event");
+    context.require(Rule::restart,
+                    task.process.script_failed_at == never || shows_failed_script(state), "task ",
+                    task.name(), " does not say that its script fails it");
     const std::string_view missing = missing_event(task, state);
     context.require(Rule::restart, missing.empty(), "task ", task.name(),
                     " is reported without its event ", missing);

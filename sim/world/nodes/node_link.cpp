@@ -37,6 +37,15 @@ bool has_tried_all(const World& world, const std::set<std::string>& tried) {
     });
 }
 
+std::set<std::string> servers_named_in(const Answer& answer) {
+    std::set<std::string> addresses;
+    if (!answer.response) return addresses;
+    for (const auto& server : answer.response->node_written().servers())
+        addresses.insert(server.address());
+    addresses.erase("");
+    return addresses;
+}
+
 }  // namespace
 
 server::RequestPtr signing_request() {
@@ -61,6 +70,7 @@ void NodeLink::stop(World& world) {
     failover_.reset();
     questions_.clear();
     failed_.clear();
+    saved_.clear();
     world.requests.asker_crashed(world, world.endpoint_of_node(node_));
 }
 
@@ -93,6 +103,8 @@ void NodeLink::require(World& world, bool holds, std::string_view violation) con
 void NodeLink::carry_out(World& world, const Failover::Effects& effects) {
     for (const Failover::Effect& effect : effects) {
         if (const auto* const attempt = std::get_if<Failover::Send>(&effect)) send(world, *attempt);
+        if (const auto* const save = std::get_if<Failover::SaveServers>(&effect))
+            saved_ = {save->servers.begin(), save->servers.end()};
         if (const auto* const cancel = std::get_if<Failover::Cancel>(&effect)) {
             Question& question = questions_.at(cancel->id);
             if (question.attempt) world.requests.cancel(world, *question.attempt);
@@ -106,7 +118,8 @@ void NodeLink::carry_out(World& world, const Failover::Effects& effects) {
         if (!question) continue;
         const Question& asked = question.mapped();
         if (!reply->response && (asked.is_query || !asked.may_have_arrived))
-            require(world, has_tried_all(world, asked.tried),
+            require(world,
+                    has_tried_all(world, asked.tried) && std::ranges::includes(asked.tried, saved_),
                     "gives a request up before it has tried every server");
         asked.on_answer(world, Answer{reply->response, reply->never_sent});
     }
@@ -170,6 +183,8 @@ void NodeLink::complete(World& world, const Failover::Send& attempt, const Answe
         failover_->failed(attempt.id, attempt.server, "no answer", answer.never_sent, effects);
     }
     carry_out(world, effects);
+    if (const auto named = servers_named_in(answer); !named.empty() && failover_)
+        require(world, saved_ == named, "does not save the servers that the cluster reports");
     if (!has_fallen_silent && !is_leaderless) return;
     // Otherwise a blocking query would wait there for minutes.
     for (const auto& [id, other] : questions_) {

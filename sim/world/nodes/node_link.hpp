@@ -50,6 +50,7 @@ private:
     std::optional<Failover> failover_;
     std::map<Failover::RequestId, Question> questions_;
     std::set<std::string> failed_;  // configured addresses, until they answer again
+    std::set<std::string> saved_;   // the addresses that the agent keeps for its next start
     Failover::RequestId next_id_{1};
 };
 
