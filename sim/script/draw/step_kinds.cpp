@@ -53,7 +53,7 @@ constexpr StepKind combination_table[]{
     {3, "!cas-register",
      "<jump|jump|jump|strobe>-clock, target: <@machine>, by: <|-><24h|<1..600>s>, for: <@time>"},
     // A node that these clients have purged does not return once all its servers are replaced.
-    {4, "peers,current,!spare server,!administrator,!operator",
+    {12, "peers,current,!spare server,!administrator,!operator",
      "<tear-write|rot|misdirect|lose-write|fail-read|wipe|swap-disks>, target: <@server>"},
     {1, "peers,current,!spare server",
      "<fsync-lie|rollback-disk>, target: <@server>, for: <@time>"},
@@ -221,6 +221,13 @@ constexpr StepKind combination_table[]{
      "<30%fail-checks, target: nodes, for: <5..40>s + >drain, target: <@holder>, for: "
      "<200..6000>ms<30% + kill, target: leader, restart: 2s><30% / drain, target: <@holder>, for: "
      "9s>"},
+    // Only a timer ends these waits: the deadline of a drain, and the removal of a dead server.
+    {20, "finite,level 2",
+     "register-job, job: <@job> / drain, target: <@holder>, deadline: <2..15>s, for: <35..45>s"},
+    {10, "catalog,level 2",
+     "fail-checks, target: nodes, for: 45s + drain, target: <@holder>, deadline: <2..15>s, for: "
+     "40s"},
+    {4, "peers,current", "crash, target: follower, restart: <100..130>s"},
     // A rebalance moves by surges, which may fail.
     {60, "surge,service,current",
      "drain, target: <@holder>, for: 10s = rebalance, goal: empty<50% + fail-checks, target: "
