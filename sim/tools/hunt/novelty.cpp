@@ -36,10 +36,11 @@ std::string rounded_text(std::string_view text) {
     return kept;
 }
 
-std::string without_digits(std::string_view text) {
-    std::string kept{text};
-    std::erase_if(kept, [](char letter) { return letter >= '0' && letter <= '9'; });
-    return kept;
+// A number keeps only its length, so a fault of minutes differs from one of seconds.
+std::string masked_digits(std::string_view text) {
+    std::string masked{text};
+    std::ranges::replace_if(masked, [](char one) { return one >= '0' && one <= '9'; }, '#');
+    return masked;
 }
 
 // A run also starts its cluster, and lets it converge.
@@ -86,7 +87,7 @@ private:
                 if (blocks.size() > 1) blocks.pop_back();
             } else {
                 add_word(feature_of(blocks.back(), text));
-                lines->push_back(feature_of(blocks.back(), without_digits(text)));
+                lines->push_back(feature_of(blocks.back(), masked_digits(text)));
                 if (text.ends_with('{')) blocks.push_back(feature_of(text));
             }
         }
@@ -97,7 +98,7 @@ private:
         std::string job = rounded_text(step.text("job"));
         for (const Document& key : step.children) {
             if (key.key == "at" || key.key == "round") continue;
-            add_word(feature_of(verb, key.key, without_digits(key.value)));
+            add_word(feature_of(verb, key.key, masked_digits(key.value)));
             constexpr std::string_view holder = "holder(alloc=";
             if (key.value.starts_with(holder))
                 job = rounded_text(
