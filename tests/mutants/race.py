@@ -1,14 +1,15 @@
-"""Gives `sim hunt` and plain seeds of the swarm of everything the same CPU time for one mutant."""
+"""Gives `sim hunt` and plain seeds the same swarms and the same CPU time for one mutant."""
+import itertools
 import json
-import signal
 import sys
 import tempfile
+from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from tree_copy import Result
+from tree_copy import MAIN_SWARM, Result, seed_command, swarms_in, verdict_of
 
-SWARM = "scenarios/swarm-of-everything.yaml"
+HANG_SECONDS = 30  # as in a hunt
 VACUOUS = 12  # an exit code of `sim`
 
 
@@ -21,7 +22,7 @@ class Find:
         return f"{self.check} after {self.seconds:.0f} s" if self.check else "not found"
 
 
-def fails_without_mutant(command: list[str | Path]) -> bool:
+def fails_without_mutant(command: Sequence[str | Path]) -> bool:
     """Such a failure is no find. It is a fault of the engine or of a check, so it is printed."""
     result = Result(command, -1, 120)
     if result.code not in (0, VACUOUS):
@@ -34,7 +35,7 @@ def by_hunt(copy: Path, number: int, seed: int, limit: int) -> Find:
     used = 0.0
     with tempfile.TemporaryDirectory() as folder:
         while (left := int(limit - used)) > 0:
-            result = Result([copy / "build/dev/bin/sim", "hunt", copy / SWARM, "--cpu", f"{left}s", "--seed", str(seed), "--threads", "1",
+            result = Result([copy / "build/dev/bin/sim", "hunt", *swarms_in(copy), "--cpu", f"{left}s", "--seed", str(seed), "--threads", "1",
                              "--failures", "1", "--shrink", "0", "--json", "--corpus", folder, "-o", copy / "build/failures"], number, 2 * left + 60)
             used += result.seconds
             failures = json.loads(result.told)["failures"]
@@ -47,21 +48,18 @@ def by_hunt(copy: Path, number: int, seed: int, limit: int) -> Find:
 
 
 def by_seeds(copy: Path, number: int, seed: int, limit: int) -> Find:
-    """A run that hangs looks like a sweep that has used up its time."""
-    first, used = seed * 100_000, 0.0
-    while (left := int(limit - used)) > 0:
-        result = Result([copy / "build/dev/bin/sim", "run", copy / SWARM, "--seeds", f"{first}..{first + 20_000}", "--threads", "1", "--json"],
-                        number, left)
+    """The main swarm finds the most, so it gets two runs of three. The other swarms take turns."""
+    main = [swarm for swarm in swarms_in(copy) if swarm.stem == MAIN_SWARM]
+    turns = [swarm for other in swarms_in(copy) if other not in main for swarm in (*main, *main, other)]
+    used = 0.0
+    for run, swarm in enumerate(itertools.cycle(turns), seed * 100_000):
+        command = seed_command(copy, swarm, run)
+        result = Result(command, number, HANG_SECONDS)
         used += result.seconds
-        if result.code in (0, -signal.SIGXCPU):
+        if used > limit:
             break
-        try:
-            failure = json.loads(result.told)["scenarios"][0]["failures"][0]
-        except ValueError:
-            return Find("crash", used)
-        if not fails_without_mutant([copy / "build/dev/bin/sim", "run", copy / SWARM, "--seed", str(failure["seed"])]):
-            return Find(failure["check"] or "crash", used)
-        first = int(failure["seed"]) + 1
+        if (failure := verdict_of(result)[0]) and not fails_without_mutant(command):
+            return Find(failure, used)
     return Find("", used)
 
 

@@ -1,12 +1,15 @@
 """Builds the simulator in a changed copy of the source tree, and runs it with one change switched on."""
+import json
 import os
 import resource
+import signal
 import subprocess
 import sys
 from collections.abc import Sequence
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
+MAIN_SWARM = "swarm-of-everything"
 MEMORY_MAX = 8 << 30  # a mutant may allocate without end
 
 
@@ -54,3 +57,23 @@ class Result:
             _, status, used = os.wait4(process.pid, 0)
             self.code = process.returncode = os.waitstatus_to_exitcode(status)
         self.seconds = used.ru_utime + used.ru_stime
+
+
+def swarms_in(copy: Path) -> list[Path]:
+    return sorted(copy.glob("scenarios/**/swarm*.yaml"))
+
+
+def seed_command(copy: Path, swarm: Path, seed: int) -> list[str]:
+    return [str(copy / "build/dev/bin/sim"), "run", str(swarm), "--seed", str(seed), "--threads", "1", "--json"]
+
+
+def verdict_of(result: Result) -> tuple[str, str]:
+    """Returns what has failed, or an empty text, and the hash of the trace."""
+    if result.code in (-signal.SIGXCPU, -signal.SIGKILL):
+        return "hang", ""
+    try:
+        sweep = json.loads(result.told[result.told.index("{"):])["scenarios"][0]
+    except ValueError:
+        return "crash", ""
+    # One seed need not show all that `sometimes` asks for.
+    return next((one["check"] or one["verdict"] for one in sweep["failures"] if one["verdict"] != "vacuous"), ""), sweep["hash"]
