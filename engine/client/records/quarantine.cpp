@@ -92,6 +92,7 @@ TaskRecord salvage_task(const std::string& bytes) {
     if (record.driver().empty() || record.handle().empty()) {
         record.set_stage(TaskRecord::ANNOUNCED);
         record.set_attempt(std::max<std::uint64_t>(record.attempt(), 1));
+        if (record.announced_driver().empty()) record.set_announced_driver(record.driver());
         record.clear_driver();
     }
     return record;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "engine/client/records/quarantine.hpp"
 #include "engine/schema/objects/disk_problem.hpp"
 #include "tests/engine/client/scripted_host.hpp"
 
@@ -85,6 +86,22 @@ TEST(Quarantine, a_damaged_record_fails_only_its_allocation) {
         if (kind == 4) host.durable[key + "/unheard-of"] = "";
         expect_quarantined(host, "cannot decode");
     }
+}
+
+TEST(Quarantine, a_task_without_its_handle_and_its_job_is_still_found_by_its_driver) {
+    ScriptedHost host;
+    run_two_jobs(host);
+    std::string& stored = host.durable.at(records::task_key(id_of(1), "web"));
+    schema::ClientTaskRecord record;
+    ASSERT_TRUE(record.ParseFromString(stored));
+    record.clear_handle();
+    stored = record.SerializeAsString() + "\xff";
+    host.durable.at(records::allocation_key(id_of(1))) = "\xff\xff";
+    const auto read = quarantine::read({host.durable.begin(), host.durable.end()}, host.config);
+    ASSERT_TRUE(read);
+    const auto group = read->allocations.at(id_of(1)).job->group("");
+    ASSERT_TRUE(group);
+    EXPECT_EQ(group->tasks(0).driver(), record.driver());
 }
 
 std::set<Uuid> worked_on;

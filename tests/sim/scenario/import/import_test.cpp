@@ -128,6 +128,17 @@ check:
     EXPECT_EQ(report.message, "");
 }
 
+// An imported task has no handle, as if the damage had hit that too.
+TEST(Import, a_task_is_stopped_although_all_its_records_are_damaged) {
+    const RunReport report = run_imported(imported_shop(), R"yaml(
+timeline: [{at: 5s, do: rot, target: nodes}, {at: 5100ms, do: rot, target: nodes},
+           {at: 5200ms, do: rot, target: nodes}, {at: 5300ms, do: rot, target: nodes},
+           {at: 5400ms, do: rot, target: nodes}, {at: 5500ms, do: rot, target: nodes}]
+phases: [{name: chaos, for: 10s}, {name: liveness, converge: 10m}]
+)yaml");
+    EXPECT_EQ(report.message, "");
+}
+
 TEST(Import, a_template_restarts_its_task_only_when_its_service_changes) {
     const Scenario shop = scenario_with(R"(
 cluster: {nodes: [{count: 3}]}
