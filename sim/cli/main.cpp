@@ -12,6 +12,7 @@
 #include <sstream>
 #include <thread>
 
+#include "engine/base/text.hpp"
 #include "io/os/process.hpp"
 #include "io/os/terminal.hpp"
 #include "sim/cli/command_line.hpp"
@@ -88,6 +89,14 @@ void print_failures(const Scenario& scenario, const SweepReport& report) {
     }
     std::cout << "\n" << report.later_failures.size() + 1 << " of " << report.runs << " failed\n";
     for (const auto& [check, count] : by_check) std::cout << "  " << check << " " << count << "\n";
+}
+
+// A refused step is done, so a pass would hide it. Random faults and optional steps provoke many.
+void print_refusals(const Scenario& scenario, const SweepReport& report) {
+    if (report.refusals.empty() || report.failure || scenario.swarm.enabled ||
+        !scenario.swarm.draw.empty() || std::ranges::any_of(scenario.timeline, &Step::is_optional))
+        return;
+    std::cout << "warning:" << escaped_for_terminal(report.refusals, Lines::keep) << "\n";
 }
 
 void print_marks(const Marks& marks) {
@@ -167,6 +176,7 @@ int run_all(const Arguments& arguments) {
             print_marks(report.marks);
         }
         std::cout << omissions_as_text(report.coverage.checks);
+        print_refusals(scenario, report);
         print_failures(scenario, report);
         if (scenarios->size() > 1) print_line(scenario.name, one);
     }

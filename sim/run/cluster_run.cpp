@@ -122,6 +122,7 @@ void ClusterRun::add_to(RunReport& report) {
         report.failed_at = failure->at.time_since_epoch();
         report.drawn.clear();
     }
+    report.refusals += world.part<Rollouts>().refusals_text();
     if (report.drawn.empty()) report.drawn = world.part<SwarmFaults>().describe();
     report.hash = std::rotl(report.hash, 1) ^ world.trace.hash();
     report.events += world.trace.count();

@@ -24,6 +24,7 @@ struct RunReport {
     bool as_expected{};  // that is what the scenario expects
     std::string check;   // which check failed
     std::string message;
+    std::string refusals;  // of steps by the servers; each line begins with a newline
     std::string drawn;  // the swarm's options, as YAML
     Duration failed_at{};
     std::uint64_t hash{};

@@ -66,6 +66,7 @@ private:
             sum.wall += one.wall;
             sum.marks.add_all(one.marks);
             sum.coverage.add(one.coverage);
+            if (one.as_expected && sum.refusals.empty()) sum.refusals = one.refusals;
             for (std::size_t k = 0; k < one.sometimes.size(); ++k) {
                 if (one.sometimes[k]) sometimes[k] = true;
             }

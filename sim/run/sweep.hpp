@@ -32,6 +32,7 @@ struct SweepReport {
     Duration wall{};  // spent in runs, added up
     Marks marks;
     Coverage coverage;
+    std::string refusals;  // of the first run that has passed despite some
     // The run with the lowest seed that was not as expected, or what was never seen in any run.
     std::optional<RunReport> failure;
     std::vector<RunReport> later_failures;  // with keep_going

@@ -53,8 +53,10 @@ void check_job(const Scenario& scenario, std::string_view job, Position position
     for (const auto& load : scenario.jobs) known.push_back(load.id);
     if (job.ends_with(".hcl") || job.ends_with(".nomad") || job.ends_with(".json"))
         throw ReadingError{position, "write the job's id here; register-job takes a path as file"};
-    throw ReadingError{position, "no job under load has the id \"" + std::string{job} + "\"" +
-                                     suggest(job, known)};
+    throw ReadingError{
+        position,
+        (scenario.cluster.state ? "no imported job and no job under load" : "no job under load") +
+            (" has the id \"" + std::string{job}) + "\"" + suggest(job, known)};
 }
 
 std::uint64_t count_nodes(const Scenario& scenario, const std::string& pool = {}) {
