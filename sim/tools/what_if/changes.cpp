@@ -157,8 +157,14 @@ void import_cluster(Backup backup, const Question& question, WhatIf& what_if, Wh
     scrubber.dependencies.learn(backup.view, backup.is_imported);
     std::vector<state::JobPtr> jobs;
     for (const std::string& file : question.job_files) {
-        if (auto job = read_admitted_job(file, question.namespace_, backup, what_if, base))
-            scrubber.dependencies.learn(*jobs.emplace_back(std::move(job)));
+        state::JobPtr job = read_admitted_job(file, question.namespace_, backup, what_if, base);
+        if (!job) continue;
+        const auto is_same = [&](const auto& one) {
+            return state::key_of(*one) == state::key_of(*job);
+        };
+        if (std::ranges::any_of(jobs, is_same))
+            reject("run", file, "an earlier file has the job " + job->id() + " too; give only one");
+        scrubber.dependencies.learn(*jobs.emplace_back(std::move(job)));
     }
     for (const state::JobPtr& job : jobs) {
         what_if.jobs[state::key_of(*job)] = facts_of_job(backup.view, job, behaviour);
@@ -209,6 +215,7 @@ public:
 
     void lose_node(std::uint32_t node) {
         lose_machine(node);
+        note_if_down(node);
         case_.texts.push_back("node " + state_.nodes[node]->name() + " is lost");
     }
 
@@ -225,6 +232,7 @@ public:
     void drain(const std::string& name) {
         const std::uint32_t node = find_node("drain", name);
         case_.drained_nodes.insert(node);
+        note_if_down(node);
         case_.texts.push_back("node " + state_.nodes[node]->name() + " is drained");
     }
 
@@ -299,6 +307,13 @@ public:
     }
 
 private:
+    void note_if_down(std::uint32_t number) {
+        const schema::Node& node = *state_.nodes[number];
+        if (node.status() == "down" || node.status() == "disconnected")
+            case_.assumptions.push_back("The node " + node.name() + " is " + node.status() +
+                                        " already.");
+    }
+
     void lose_machine(std::uint32_t node) {
         case_.lost_nodes.insert(node);
         lose_servers_if([&](auto& one) { return host_name(one) == state_.nodes[node]->name(); });

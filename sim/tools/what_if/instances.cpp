@@ -1,6 +1,7 @@
 #include "sim/tools/what_if/instances.hpp"
 
 #include "engine/schema/allocation.pb.h"
+#include "engine/schema/request.pb.h"
 #include "engine/state/rules/group_index.hpp"
 #include "engine/state/rules/serving.hpp"
 #include "sim/scenario/import/imported_state.hpp"
@@ -151,6 +152,22 @@ std::optional<Instant> Instances::stop_order_of(World& world, const Uuid& id) co
     if (!since) return std::nullopt;
     const Duration age = world.wall() - *since;
     return world.now() - std::clamp(age, Duration{}, world.now() - began_);
+}
+
+// A group's shutdown delay has no event, and the node's next report overwrites the order's time.
+void Instances::agent_step_begins(World& world, const NodeProcess& /*node*/,
+                                  std::span<const client::Input> inputs) {
+    for (const client::Input& input : inputs) {
+        const auto* const received = std::get_if<client::ResponseReceived>(&input);
+        if (received == nullptr) continue;
+        for (const schema::Allocation& row : received->response->allocations().allocations()) {
+            if (row.desired_status() == "run") continue;
+            const auto found = running_.find(state::to_uuid(row.id()));
+            if (found == running_.end()) continue;
+            if (const auto time = stop_order_of(world, found->first))
+                end_instance(found->second, *time);
+        }
+    }
 }
 
 void Instances::task_started(World& world, const NodeProcess& node,

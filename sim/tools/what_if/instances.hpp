@@ -43,6 +43,8 @@ public:
     [[nodiscard]] const History& of(const state::JobKey& job) const;
     [[nodiscard]] const std::map<state::JobKey, History>& all() const { return histories_; }
 
+    void agent_step_begins(World& world, const NodeProcess& node,
+                           std::span<const client::Input> inputs) override;
     void task_started(World& world, const NodeProcess& node, const schema::Allocation& allocation,
                       const client::TaskKey& key) override;
     void task_ended(World& world, const NodeProcess& node, const client::TaskKey& key,

@@ -86,6 +86,12 @@ const state::AllocationRow& witness_for(const state::StateView& view,
                : row;
 }
 
+bool has_imported_process(const state::AllocationRow& row) {
+    const std::vector<schema::TaskState> tasks = row.body.task_states();
+    return !row.client_terminal() &&
+           std::ranges::count(tasks, "running", &schema::TaskState::state) != 0;
+}
+
 // The simulated node makes a task with this variable wait, as the real one would.
 void await_missing_variable(schema::Task& copy) {
     for (const schema::Template& block : copy.templates()) {
@@ -123,13 +129,14 @@ TaskBehaviour::TaskBehaviour(const state::StateView& view, WallTime now) {
     add_successors_of_hanging_tasks(view);
 }
 
-// The simulated poststop task ends some time, and that must not show as a recovery.
+// An import has no process for the poststop task of a failed allocation, or for one between two
+// attempts. Its successor then starts, and that must not show as a recovery.
 void TaskBehaviour::add_successors_of_hanging_tasks(const state::StateView& view) {
     for (const auto& row : view.allocations()) {
         if (row->terminal() || row->client_status != state::ClientStatus::pending) continue;
         const auto wait = views::holder_wait(view, *row);
         const auto holder = view.allocation(state::to_uuid(row->body.previous_allocation()));
-        if (wait && wait->needs_operator &&
+        if (wait && wait->needs_operator && !(holder && has_imported_process(*holder)) &&
             !hanging_tasks_of(holder ? *holder->job : *row->job, "poststop").empty())
             stuck_.insert(row->id);
     }

@@ -214,12 +214,11 @@ void TaskTimes::apply(const schema::Task& original, bool is_batch, schema::Task&
     if (run && !overrun) set_variable(copy, known_length_key, 1);
     // A hook that has not ended takes at least as long as it has taken so far.
     if (overrun) run = std::max(*overrun, time_in_variable(copy, "SIM_RUN_FOR_NS"));
-    // It must not end before the change. A stop kills a prestart task, but waits for a poststop
-    // one.
+    // The process that holds up a start or a stop today never ends.
     if (overrun)
         set_variable(
             copy, rest_key,
-            (original.lifecycle().hook() == "prestart" ? task_time_max : warm_up_max + *run)
+            (original.lifecycle().hook() == "poststart" ? warm_up_max + *run : task_time_max)
                 .count());
     if (run) set_variable(copy, "SIM_RUN_FOR_NS", run->count());
 }

@@ -48,7 +48,7 @@ private:
 
 // These read a simulated copy.
 [[nodiscard]] bool has_known_length(const schema::Task& copy);
-// Whether it is a prestart task that has overrun its known length in the real cluster.
+// Whether it is a prestart or poststop task that has overrun its known length in the real cluster.
 [[nodiscard]] bool hangs_today(const schema::Task& copy);
 [[nodiscard]] bool has_known_stop(const schema::Task& copy);
 // Whether the group has checks, and nothing shows how long they take to pass.

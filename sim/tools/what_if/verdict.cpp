@@ -208,7 +208,7 @@ private:
                 key);
     }
 
-    // A job with a hanging poststop task also changes by itself, when the simulated task ends.
+    // A job with a hanging poststop task may also change by itself: see TaskBehaviour.
     [[nodiscard]] bool is_touched(const state::JobKey& key) const {
         if (changes_.changed_jobs.contains(key) || record_.instances.of(key).has_restarted)
             return true;

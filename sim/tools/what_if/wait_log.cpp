@@ -5,6 +5,18 @@
 #include "sim/tools/what_if/outcome.hpp"
 
 namespace drover::sim {
+namespace {
+
+// Most reasons begin with a verb, but some have a subject of their own.
+std::string clause_of(const schema::Wait& wait) {
+    const std::string& reason = wait.reason();
+    const char* const link = reason.starts_with("task ") ? ", "
+                             : reason.starts_with("no ") ? " waits, because "
+                                                         : " ";
+    return wait.subject() + link + reason;
+}
+
+}  // namespace
 
 std::string NamedWait::sentence() const {
     return (has_ended ? "For " : "For more than ") + whole_seconds(length) + ", " + text + ".";
@@ -30,10 +42,7 @@ void WaitLog::sample(const state::StateView& view, const std::set<state::JobKey>
             const std::string key = job.namespace_ + "/" + wait.kind() + "/" + wait.subject();
             const auto known = before.extract(key);
             open_.try_emplace(
-                key, Open{{job, wait.kind(),
-                           wait.subject() + (wait.reason().starts_with("task ") ? ", " : " ") +
-                               wait.reason()},
-                          known ? known.mapped().since : now});
+                key, Open{{job, wait.kind(), clause_of(wait)}, known ? known.mapped().since : now});
         }
     }
     for (const auto& [id, one] : before) keep(ended_, one, now, true);

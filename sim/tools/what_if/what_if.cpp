@@ -9,6 +9,7 @@
 #include "engine/state/rules/group_index.hpp"
 #include "engine/state/rules/serving.hpp"
 #include "engine/views/causes/words.hpp"
+#include "engine/views/waits/holder_waits.hpp"
 #include "sim/run/assembly.hpp"
 #include "sim/scenario/reader/imported_cluster.hpp"
 #include "sim/script/workloads/job_builder.hpp"
@@ -39,13 +40,30 @@ bool is_restarting(const state::StateView& view, const state::AllocationRow& row
                                 [](const auto& task) { return leaving_since(task).has_value(); }));
 }
 
-bool runs_hanging_hook(const state::AllocationRow& row, const schema::TaskGroup& group) {
+// A stop kills a prestart task, but waits for a poststop one.
+bool runs_hanging_hook(const World& world, const state::AllocationRow& row) {
+    if (row.client_terminal() || row.body.create_index() > world.imported_index()) return false;
+    const state::AllocationPtr imported = world.scenario.cluster.state->view.allocation(row.id);
+    const auto runs_in = [](const state::AllocationRow& one, const schema::Task& task) {
+        return std::ranges::any_of(one.body.task_states(), [&](const auto& state) {
+            return state.task() == task.name() && state.state() == "running";
+        });
+    };
+    const schema::TaskGroup& group = *state::indexed_group(row.job, row.body.task_group());
     return std::ranges::any_of(group.tasks(), [&](const schema::Task& task) {
-        return hangs_today(task) &&
-               std::ranges::any_of(row.body.task_states(), [&](const auto& one) {
-                   return one.task() == task.name() && one.state() == "running";
-               });
+        return hangs_today(task) && imported && runs_in(*imported, task) && runs_in(row, task) &&
+               (!row.server_terminal() || task.lifecycle().hook() == "poststop");
     });
+}
+
+bool awaits_hanging_hook(const World& world, const state::StateView& view,
+                         const state::AllocationRow& row) {
+    const auto wait = views::holder_wait(view, row);
+    const auto is_its_holder = [&](const state::AllocationPtr& one) {
+        return one->body.name() == row.body.name() && runs_hanging_hook(world, *one);
+    };
+    return wait && wait->needs_operator &&
+           std::ranges::any_of(view.allocations_of(state::job_of(row)), is_its_holder);
 }
 
 bool is_starting_or_stopping(const World& world, const state::StateView& view,
@@ -53,13 +71,13 @@ bool is_starting_or_stopping(const World& world, const state::StateView& view,
     if (row.client_terminal() || row.client_status == state::ClientStatus::unknown) return false;
     if (row.body.modify_index() <= world.imported_index()) return false;
     if (!view.node(row.node_id) || world.node_with_id(row.node_id).lost()) return false;
+    if (runs_hanging_hook(world, row)) return false;
     if (row.server_terminal()) return true;
     const schema::TaskGroup& group = *state::indexed_group(row.job, row.body.task_group());
     if (std::ranges::any_of(group.tasks(), &schema::Task::has_schedule) || always_crashes(group) ||
         (!awaited_variable(group).empty() && row.body.task_states_contain("Missing: ")))
         return false;
-    if (row.body.create_index() <= world.imported_index() && runs_hanging_hook(row, group))
-        return false;
+    if (awaits_hanging_hook(world, view, row)) return false;
     if (is_restarting(view, row, group)) return true;
     const auto is_pending = [&](const schema::TaskState& task) {
         const auto spec = std::ranges::find(group.tasks(), task.task(), &schema::Task::name);
@@ -166,10 +184,13 @@ public:
             requests.push_back(
                 drain_request({}, world_.nodes[node].id(),
                               {true, what_if.drain_deadline, what_if.ignores_system_jobs}));
-        for (const auto& request : requests) {
-            if (auto sent = send(request); !sent) return tl::unexpected{sent.error()};
-        }
+        // Only a job file may meet the pause of the warm-up. A refusal would otherwise name it.
+        const auto others =
+            std::ranges::stable_partition(requests, &schema::Request::has_register_job);
+        if (auto sent = send_all({requests.begin(), others.begin()}); !sent)
+            return tl::unexpected{sent.error()};
         resume_rollouts(what_if);
+        if (auto sent = send_all(others); !sent) return tl::unexpected{sent.error()};
         change_machines(quorum);
         outcome_.has_settled =
             settle(outcome_.keeps_quorum() ? what_if.horizon : time_without_quorum);
@@ -212,6 +233,13 @@ private:
         if (!answer->response->has_failure()) return {};
         return fail(Errc::invalid_argument, "the servers would refuse the change: " +
                                                 answer->response->failure().message());
+    }
+
+    Result<void> send_all(std::span<const server::RequestPtr> requests) {
+        for (const auto& request : requests) {
+            if (auto sent = send(request); !sent) return sent;
+        }
+        return {};
     }
 
     Result<void> update_deployment(const schema::Deployment& deployment,

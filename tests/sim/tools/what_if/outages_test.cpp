@@ -256,7 +256,7 @@ TEST(WhatIfHooks, a_poststop_task_that_hangs_today_concerns_only_its_own_job) {
                late_job(150s) + "timeline: [{at: 125s, do: register-job, job: web}]\n");
     const Prediction other =
         predict(snapshot, {}, hcl_job("api", "update { min_healthy_time = \"2m\" }"));
-    expect_answer(other, Survival::survives, "its poststop task hook has not ended");
+    expect_answer(other, Survival::survives, "its poststop task \"hook\" has not ended");
     EXPECT_EQ(other.job("web").running, 0) << other.text;
     const Prediction own = predict(snapshot, {}, hcl_job("web", hcl_hook("poststop", "flush")));
     expect_answer(own, Survival::cannot_tell, "has not ended after");
@@ -266,6 +266,16 @@ TEST(WhatIfHooks, a_poststop_task_that_hangs_today_concerns_only_its_own_job) {
                   row->server_terminal())
             << own.text;
     }
+}
+
+TEST(WhatIfHooks, a_poststop_task_that_hangs_today_ends_only_with_its_node) {
+    const std::string snapshot =
+        hooked("poststop", "flush", "never",
+               late_job(150s) + "timeline: [{at: 30s, do: register-job, job: web}]\n");
+    const Prediction update = predict(snapshot, {}, hcl_job("web", hcl_hook("poststop", "flush")));
+    expect_answer(update, Survival::fails, "The job is left with 0 of 1 instance");
+    const Prediction loss = predict(snapshot, {.lost_nodes = {"node-1"}});
+    EXPECT_EQ(loss.job("web").running, 1) << loss.text;
 }
 
 TEST(WhatIfSeeds, the_lowest_count_is_that_of_any_seed) {
@@ -292,6 +302,14 @@ TEST(WhatIfDelays, nothing_serves_during_the_shutdown_delay_of_all_instances) {
         expect_answer(update, Survival::fails, "exceeds --max-outage");
         expect_outage(update, "web", 70s, 77s);
     }
+}
+
+TEST(WhatIfDelays, a_quick_stop_does_not_hide_the_shutdown_delay_of_its_group) {
+    const std::string web =
+        hcl_job("web", "shutdown_delay = \"70s\"\n" + on_first_node + hcl_service("web"));
+    const std::string snapshot = snapshot_with(
+        load_entry(web) + "timeline: [{at: 10s, do: register-job, job: web}]\n", 120s);
+    expect_outage(predict(snapshot, drain_first), "web", 70s, 77s);
 }
 
 TEST(WhatIfDelays, a_rolling_restart_by_a_template_includes_the_shutdown_delay) {
