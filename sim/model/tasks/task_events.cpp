@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <ranges>
 
+#include "engine/schema/objects/task_events.hpp"
+
 namespace drover::sim::task_model {
 namespace {
 
@@ -87,12 +89,15 @@ std::string_view missing_event(const Task& task, const schema::TaskState& state)
 // repetitions push the others out.
 int longest_repetition(const schema::TaskState& state) {
     int longest = 0, run = 0;
-    std::string_view previous;
+    std::pair<std::string_view, std::string_view> previous;
     for (const schema::TaskEvent& event : state.events()) {
         const bool is_state = event.type() == "Waiting" || event.type() == "Alloc Unhealthy" ||
                               event.type().starts_with("Plugin became");
-        run = is_state && event.display_message() == previous ? run + 1 : 0;
-        previous = event.display_message();
+        // A wait for resources has one text for all its holders.
+        const std::pair<std::string_view, std::string_view> news{
+            event.display_message(), detail_of(event, schema::holder_detail)};
+        run = is_state && news == previous ? run + 1 : 0;
+        previous = news;
         longest = std::max(longest, run);
     }
     return longest;
