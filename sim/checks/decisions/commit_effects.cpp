@@ -173,6 +173,16 @@ bool must_change_something(const Commit& commit) {
            acl.has_put_token() || acl.has_put_auth_method() || acl.has_put_binding_rule();
 }
 
+// The refusal ends with the ID of a stored object and "not found".
+bool denies_stored_object(const Commit& commit) {
+    constexpr std::string_view ending = " not found";
+    if (!commit.refusal.ends_with(ending)) return false;
+    const std::string_view name = commit.refusal.substr(0, commit.refusal.size() - ending.size());
+    const auto id = Uuid::from_text(name.substr(name.rfind(' ') + 1));
+    const state::StateView& view = commit.before;
+    return id && (view.node(*id) || view.allocation(*id) || view.deployment(*id));
+}
+
 }  // namespace
 
 void check_effects(const Commit& commit) {
@@ -184,6 +194,8 @@ void check_effects(const Commit& commit) {
     // Without an earlier entry in flight, the leader has decided on the state that gets this one.
     const bool has_raced = commit.bases.size() != 1;
     if (!commit.refusal.empty()) {
+        require(!denies_stored_object(commit),
+                "is refused for a false reason: " + std::string{commit.refusal});
         return require(has_raced || !commit.is_automatic(),
                        "of the leader is refused: " + std::string{commit.refusal});
     }
