@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <ranges>
 
-#include "engine/schema/objects/task_events.hpp"
-
 namespace drover::sim::task_model {
 namespace {
 
@@ -88,16 +86,19 @@ std::string_view missing_event(const Task& task, const schema::TaskState& state)
 // Returns how often in a row an event announces the same state. A task keeps only a few events, so
 // repetitions push the others out.
 int longest_repetition(const schema::TaskState& state) {
+    const auto value_of = [](const schema::StringPair& pair) -> const std::string& {
+        return pair.value();
+    };
     int longest = 0, run = 0;
-    std::pair<std::string_view, std::string_view> previous;
-    for (const schema::TaskEvent& event : state.events()) {
+    for (int i = 1; i < state.events_size(); ++i) {
+        const schema::TaskEvent &event = state.events(i), &previous = state.events(i - 1);
         const bool is_state = event.type() == "Waiting" || event.type() == "Alloc Unhealthy" ||
                               event.type().starts_with("Plugin became");
-        // A wait for resources has one text for all its holders.
-        const std::pair<std::string_view, std::string_view> news{
-            event.display_message(), detail_of(event, schema::holder_detail)};
-        run = is_state && news == previous ? run + 1 : 0;
-        previous = news;
+        // A wait for resources has one text for all its holders, which only the details name.
+        const bool repeats =
+            is_state && event.display_message() == previous.display_message() &&
+            std::ranges::equal(event.details(), previous.details(), {}, value_of, value_of);
+        run = repeats ? run + 1 : 0;
         longest = std::max(longest, run);
     }
     return longest;
