@@ -71,9 +71,15 @@ bool RequestPacing::calls_for_reports(const schema::Response& response) {
                                             response.node_written().status() != "ready"));
 }
 
+bool RequestPacing::calls_for_full_list(const schema::Response& response) {
+    const std::uint64_t index = response.allocations().origin().restore_index();
+    return response.has_failure() ||
+           (response.has_allocations() && std::exchange(restore_index_, index) != index);
+}
+
 void RequestPacing::ended(client::Ticket ticket, const schema::Response* response, Instant now) {
     if (response == nullptr || calls_for_reports(*response)) reported_.clear();
-    if (response == nullptr || response->has_failure()) full_lists_ = 0;
+    if (response == nullptr || calls_for_full_list(*response)) full_lists_ = 0;
     if (response != nullptr && static_cast<Errc>(response->failure().code()) == Errc::not_found)
         registration_due_ = now + heartbeat_retry_max;
     for (auto& [name, stream] : streams_) {

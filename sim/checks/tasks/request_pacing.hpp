@@ -36,6 +36,7 @@ private:
     [[nodiscard]] const char* sent(const client::SendRequest& effect, Instant now);
 
     [[nodiscard]] bool calls_for_reports(const schema::Response& response);
+    [[nodiscard]] bool calls_for_full_list(const schema::Response& response);
     [[nodiscard]] bool repeats_needlessly(const schema::Request& request, Instant now);
 
     struct Content {
@@ -47,8 +48,8 @@ private:
     std::map<Subject, Stream> streams_;
     // The latest report of each allocation, and of volumes, since the servers last called for them.
     std::map<std::string, Content> reported_;
-    std::uint64_t catalog_epoch_{};
-    int full_lists_{};  // since the latest failure, registration, removal or step of the clock
+    std::uint64_t catalog_epoch_{}, restore_index_{};
+    int full_lists_{};  // since the latest failure, restore, registration, removal or clock step
     bool knows_final_level_{};  // no higher one changes how a node stores its allocations
     Instant heartbeat_due_ = task_model::never;
     Instant registration_due_{};  // if the servers may have forgotten the node
