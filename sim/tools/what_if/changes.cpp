@@ -163,7 +163,8 @@ void import_cluster(Backup backup, const Question& question, WhatIf& what_if, Wh
             return state::key_of(*one) == state::key_of(*job);
         };
         if (std::ranges::any_of(jobs, is_same))
-            reject("run", file, "an earlier file has the job " + job->id() + " too; give only one");
+            base.assumptions.push_back("The file " + file + " replaces the job " + job->id() +
+                                       " of an earlier file at once.");
         scrubber.dependencies.learn(*jobs.emplace_back(std::move(job)));
     }
     for (const state::JobPtr& job : jobs) {
