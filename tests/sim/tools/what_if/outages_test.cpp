@@ -278,6 +278,18 @@ TEST(WhatIfHooks, a_poststop_task_that_hangs_today_ends_only_with_its_node) {
     EXPECT_EQ(loss.job("web").running, 1) << loss.text;
 }
 
+TEST(WhatIfMessages, show_the_real_state_of_deployments_and_nodes) {
+    const std::string snapshot = snapshot_with(
+        load_entry(hcl_job("web", on_first_node + "update { canary = 1 }\n")) +
+            "timeline: [{at: 5s, do: lose, target: node(2)}, {at: 30s, do: register-job, job: "
+            "web}]\n",
+        120s, 2);
+    const std::string refusal = predict(snapshot, {.scalings = {"web=2"}}).text;
+    EXPECT_TRUE(refusal.contains("(running)")) << refusal;
+    const std::string drain = predict(snapshot, {.drained_nodes = {"node-2"}}).text;
+    EXPECT_TRUE(drain.contains("The node node-2 is down already.")) << drain;
+}
+
 TEST(WhatIfSeeds, the_lowest_count_is_that_of_any_seed) {
     const state::JobKey db{"default", "db"}, api{"default", "api"};
     WhatIfOutcome worst{
